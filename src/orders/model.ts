@@ -25,12 +25,21 @@ export const failureReasons = [
   'person_unknown',
   'person_deceased',
   'person_incapable',
+  // The order's area closed, or changed its limits, between the request and the decision.
+  'area_closed',
+  'outside_area_limits',
   // No verdict: the area's deadline passed, the draft expired, or the client cancelled.
   'undetermined',
   'abandoned',
   'cancelada',
 ] as const;
 export type FailureReason = (typeof failureReasons)[number];
+
+export type AreaRefusal = 'area_closed' | 'outside_area_limits';
+
+/** Whether an order was refused for its area's sake, in which case no party was judged. */
+export const isAreaRefusal = (reason: string | null | undefined): reason is AreaRefusal =>
+  reason === 'area_closed' || reason === 'outside_area_limits';
 
 export type PartyRole = 'requester' | 'guarantor';
 

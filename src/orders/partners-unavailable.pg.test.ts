@@ -123,7 +123,7 @@ describe.concurrent('an invalid partner response', () => {
     expect(await desk.until(orderKey, isDecided)).toMatchObject({ verdict: 'quorum' });
   });
 
-  it('an order waits after an invalid response from the registry partner, and the powers partner is not queried again', async () => {
+  it('an order waits after an invalid response from the registry partner, and then asks for the powers again', async () => {
     const company = demo('not_the_requester').company.cnpj;
     const asker = { requestedBy: demo('not_the_requester').cpf('aprova') };
     using fault = injectFault({ partner: 'registry', kind: 'html', company });
@@ -133,7 +133,7 @@ describe.concurrent('an invalid partner response', () => {
     });
     fault.end();
     expect(await desk.until(orderKey, isDecided)).toMatchObject({ verdict: 'quorum' });
-    expect(askedFor('not_the_requester')).toMatchObject({ powers: 1 });
+    expect(askedFor('not_the_requester').powers).toBeGreaterThan(1);
   });
 
   it('does not wait for a partner if another party already lacks a quorum', async () => {

@@ -101,8 +101,8 @@ export const areaSchema = z
     /** Maximum number of representatives that one request may declare. */
     maxRepresentatives: area.maximo_representantes,
     /**
-     * Maximum age at which a stored response of the powers service or the operator registry may be reused. 0
-     * means that it is always fetched again.
+     * Maximum age of the facts that grant a quorum: powers, operators, civil records and these parameters. With 0,
+     * they are read in the attempt that decides.
      */
     evidenceMaxAgeSeconds: area.idade_maxima_evidencia_segundos,
     /** How long an order may wait for a quorum decision before it fails with the reason `undetermined`. */

@@ -129,7 +129,8 @@ const minute = 60_000;
 
 /**
  * Parameters, reference data, contacts and company names change rarely, so they are cached. Signing powers
- * and account operators determine quorum decisions, so they are never cached.
+ * and account operators determine quorum decisions, so they are never cached. A decision reads its area's
+ * parameters with `skipsCache`.
  */
 const cacheRules = {
   parameters: {

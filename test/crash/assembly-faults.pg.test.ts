@@ -81,19 +81,19 @@ describe('order jobs interrupted at failpoints', () => {
     await expectFinalizedOnce(desk.db, desk.sandbox, expected);
   });
 
-  it('resumes an order from the stored partner responses without querying the partners again', async () => {
+  it('asks the partners again in each attempt, and stores an unchanged response only once', async () => {
     const joint = decidable[0];
     if (!joint) throw new Error('no case');
     const { orderKey } = await desk.place(joint.request);
     await assembleThrough(orderKey, ['evidence-kept', 'decided', 'outcome-written']);
     const { rows } = await desk.db.query(
-      `SELECT parceiro, count(*)::int AS answers FROM evidence_receipts
-       WHERE envelope_id = $1 AND parceiro IN ('powers', 'registry') GROUP BY parceiro ORDER BY parceiro`,
+      `SELECT parceiro, 1 + cardinality(repetida_em) AS answers FROM evidencias
+       WHERE envelope_id = $1 AND parceiro IN ('powers', 'registry') ORDER BY parceiro`,
       [orderKey],
     );
     expect(rows).toEqual([
-      { parceiro: 'powers', answers: 1 },
-      { parceiro: 'registry', answers: 1 },
+      { parceiro: 'powers', answers: 4 },
+      { parceiro: 'registry', answers: 4 },
     ]);
   });
 });

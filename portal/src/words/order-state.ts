@@ -25,6 +25,8 @@ const briefly: Partial<Record<Failure, string>> = {
   person_unknown: 'pessoa não cadastrada',
   person_deceased: 'pessoa falecida',
   person_incapable: 'pessoa não assina por si',
+  area_closed: 'área encerrada',
+  outside_area_limits: 'fora dos limites da área',
 };
 
 /** Returns a reason for no quorum as a capitalised label. */

@@ -192,7 +192,8 @@ const standards = (
           const stored = await storedParameters(
             deps,
             areaId,
-            servesDomains ? undefined : () => domains(call),
+            // Only the area must be current: the catalog that it draws on may be cached.
+            servesDomains ? undefined : () => domains({ ...call, skipsCache: false }),
           );
           return stored
             ? marked(stored)

@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import type { PartnerName, Partners } from '../../partners/partners.ts';
+import { type PartnerName, type Partners, PartnerUnavailable } from '../../partners/partners.ts';
 import { Problem } from '../../platform/http/problem.ts';
 import { type JobContext, type Jobs, PermanentJobError, type Queue } from '../../platform/jobs/jobs.ts';
 import type { Log } from '../../platform/log.ts';
@@ -15,7 +15,7 @@ import type { EvidenceItem, OrderFacts } from '../decide/facts.ts';
 import { chargesOfDecision } from '../decide/limit-charges.ts';
 import { limitedCompanies } from '../decide/period-limits.ts';
 import type { OrderMessage } from '../lifecycle/messages.ts';
-import { needsCurrentAnswers, type OpenOrder, type OrderDecision, secondsToNextAttempt } from '../model.ts';
+import { type OpenOrder, type OrderDecision, secondsToNextAttempt } from '../model.ts';
 import type { DecidedOrder } from '../order-metrics.ts';
 import { insertEvidence } from '../store/evidence.ts';
 import { insertCharges, lockLimits, readUses } from '../store/limits.ts';
@@ -35,6 +35,13 @@ import {
   writeOutcomeInBatch,
 } from '../store/outcome.ts';
 import { lastWaitCause, recordPartnerError } from '../store/timeline.ts';
+import {
+  type CurrentArea,
+  readCurrentArea,
+  refusalByArea,
+  reusableEvidence,
+  unlessAreaUnknown,
+} from './current-area.ts';
 import { gatherFacts } from './facts.ts';
 import { type Ended, notifyLater, notifyNow } from './notification.ts';
 import { type EvidenceStore, recordedEvidence } from './partner-queries.ts';
@@ -97,7 +104,10 @@ export const assemblyFailpoints = [
 export type AssemblyDeps = {
   db: Pool;
   jobs: Pick<Jobs, 'enqueue' | 'enqueueAll'>;
-  partners: Pick<Partners, 'powers' | 'people' | 'civilRecords' | 'registry' | 'companies' | 'notify'>;
+  partners: Pick<
+    Partners,
+    'parameters' | 'powers' | 'people' | 'civilRecords' | 'registry' | 'companies' | 'notify'
+  >;
   clock: () => Date;
   idOf: PersonIds;
   keys: SigningKeys;
@@ -111,17 +121,10 @@ export type AssemblyDeps = {
 };
 
 /**
- * Maximum age in seconds of a partner response that a retried job reuses. It is long enough for another
- * worker to take the job over, but short enough that a waiting order gets fresh responses. A bank department
- * (area) may allow more (`evidenceMaxAgeSeconds`).
- */
-const attemptSeconds = 120;
-
-/**
  * Assembles one order: queries the partners, decides the quorum, commits the decision, the people involved,
  * the order's timeline, its outcome message and follow-up jobs in one transaction, and sends notifications.
- * Safe to interrupt, retry or run concurrently: stored partner responses are reused, and only the first
- * outcome of an open order is written.
+ * Safe to interrupt, retry or run concurrently: only the first outcome of an open order is written. Whatever can
+ * grant a quorum is read in this attempt, unless the area's `evidenceMaxAgeSeconds` allows an older response.
  */
 export const assemble = async (
   deps: AssemblyDeps,
@@ -132,7 +135,8 @@ export const assemble = async (
   await deps.reached?.('job-started');
 
   const now = deps.clock();
-  const loaded = await loadOrder(deps.db, { orderKey, now, freshSeconds: attemptSeconds });
+  const startedAt = performance.now();
+  const loaded = await loadOrder(deps.db, { orderKey, now, freshSeconds: 0 });
   if (!loaded) throw new PermanentJobError(`order ${orderKey} does not exist`);
   const { order, settlements, reviews } = loaded;
 
@@ -144,15 +148,10 @@ export const assemble = async (
   if (isOutdatedJob) return;
 
   using _marking = markLater(deps, orderKey);
-  const reusable = needsCurrentAnswers(order) ? [] : loaded.evidence;
-  const facts = await gatherFacts(
-    { ...deps, evidenceStore: openEvidenceStore(deps, orderKey, reusable) },
-    order,
-    { requestId, signal, account: { areaId: order.areaId, flow: 'assembly' } },
-  );
+  const { area, facts } = await readFacts(deps, loaded, { now, startedAt, requestId, signal });
 
-  // Move the order to the queue for large orders, whose job reuses the stored partner responses.
-  if (!acceptsLarge && isLarge(facts)) {
+  const refusal = await refuseByArea(deps, order, area);
+  if (!refusal && !acceptsLarge && isLarge(facts)) {
     return transaction(deps.db, (tx) =>
       deps.jobs.enqueue(tx, largeAssemblyQueue, job, { group: order.areaId }),
     );
@@ -160,8 +159,10 @@ export const assemble = async (
 
   const decide = async (tx: Tx | null): Promise<Ended | null> => {
     const at = deps.clock();
+    if (refusal) return finalizeOrder(deps, { order, reviews, decision: refusal, facts, at, requestId, tx });
+
     const uses = tx ? await readUses(tx, facts, { at, idOf: deps.idOf, orderKey }) : [];
-    const decision = await decideOrder(
+    const byPowers = await decideOrder(
       { decisions: deps.decisions, client: order.areaId, signal },
       { ...order, facts, settlements, uses, at, idOf: deps.idOf },
     ).catch((error: unknown) => {
@@ -175,6 +176,7 @@ export const assemble = async (
     });
     await deps.reached?.('decided');
 
+    const decision = unlessAreaUnknown(byPowers, area);
     const decided = { order, reviews, decision, facts, at, requestId, tx };
     const mayWait = decision.verdict === 'undetermined' && at < order.decideBy;
     return mayWait ? waitForMore(deps, decided) : finalizeOrder(deps, decided);
@@ -198,6 +200,39 @@ export const assemble = async (
   // which has a long backoff.
   const isNotified = await notifyNow(deps, ended, { requestId, signal });
   if (!isNotified) await notifyLater(deps, { orderKey, requestId });
+};
+
+/** Reads an order's area and the facts about its parties, in parallel. `facts.errors` includes the area's failure. */
+const readFacts = async (
+  deps: AssemblyDeps,
+  { order, evidence }: LoadedOrder,
+  { requestId, signal, ...times }: { now: Date; startedAt: number; requestId: string; signal: AbortSignal },
+): Promise<{ area: CurrentArea; facts: OrderFacts }> => {
+  const call = { requestId, signal, account: { areaId: order.areaId, flow: 'assembly' } } as const;
+  const attempt = { order, call, ...times };
+
+  const readingArea = readCurrentArea(deps.partners, attempt);
+  const gathering = reusableEvidence(evidence, readingArea, attempt).then((reusable) =>
+    gatherFacts({ ...deps, evidenceStore: openEvidenceStore(deps, order.orderKey, reusable) }, order, call),
+  );
+  const [area, facts] = await Promise.all([readingArea, gathering]);
+
+  if (!(area instanceof PartnerUnavailable)) return { area, facts };
+  return { area, facts: { ...facts, errors: new Map([...(facts.errors ?? []), [area.partner, area]]) } };
+};
+
+/** Returns the refusal of an order that its area no longer accepts, after storing the area's response as evidence. */
+const refuseByArea = async (
+  { db }: AssemblyDeps,
+  order: OpenOrder,
+  area: CurrentArea,
+): Promise<OrderDecision | null> => {
+  if (area instanceof PartnerUnavailable) return null;
+
+  const refusal = refusalByArea(order, area);
+  if (refusal)
+    await insertEvidence(db, { orderKey: order.orderKey, items: [{ ...area, query: order.areaId }] });
+  return refusal;
 };
 
 /** Whether an engine error is permanent, so that retrying the order cannot help. */

@@ -9,7 +9,7 @@ import {
 } from '../../partners/partners.ts';
 import type { EvidenceItem } from '../decide/facts.ts';
 
-/** Stores partner responses before they are used, so that a retried job can reuse them. */
+/** Stores partner responses before they are used, and finds the earlier ones that a decision may use again. */
 export type EvidenceStore = {
   find: (partner: PartnerName, query: string) => RecordedResult | undefined;
   keep: (items: readonly EvidenceItem[]) => Promise<void>;

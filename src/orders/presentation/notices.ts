@@ -5,7 +5,14 @@ import { type Presentation, presentActs } from '../../quorum/quorum.ts';
 import { fillSigningUrl } from '../../shared/signing-url.ts';
 import { money } from '../../shared/wording/formats.ts';
 import { withFullStop } from '../../shared/written/sentence.ts';
-import { decidingAct, decidingParty, isDecidedOnce, type OpenOrder, type StoredParty } from '../model.ts';
+import {
+  decidingAct,
+  decidingParty,
+  isAreaRefusal,
+  isDecidedOnce,
+  type OpenOrder,
+  type StoredParty,
+} from '../model.ts';
 import { joinByParty } from './acts.ts';
 import { orderWordings } from './wording.ts';
 
@@ -26,7 +33,7 @@ export type NoticeSubject = Pick<OpenOrder, 'orderKey' | 'request' | 'terms'> & 
 };
 
 /** `to` is the recipient's opaque id. */
-type Addressed = Pick<Notification, 'template' | 'recipient'> & { to: string };
+type Addressed = Pick<Notification, 'template' | 'recipient' | 'reason'> & { to: string };
 
 const oneLine = (text: string): string => text.replace(/[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]+/gu, ' ');
 
@@ -70,7 +77,7 @@ const refusalLines = ({
   ...remedies.map(({ steps, outcome }) => `- ${steps.map(({ text }) => text).join('; ')}. ${outcome}.`),
 ];
 
-const bodyOf = (order: NoticeSubject, template: Notification['template'], to: string): string[] => {
+const bodyOf = (order: NoticeSubject, { template, to, reason }: Addressed): string[] => {
   const { parties, terms } = order;
   const about = (party: PresentedParty, lines: string[]): string[] =>
     party.role === 'guarantor'
@@ -95,6 +102,8 @@ const bodyOf = (order: NoticeSubject, template: Notification['template'], to: st
         .filter(({ verdict }) => verdict !== 'quorum')
         .flatMap((party) => about(party, refusalLines(party)));
     case 'order_refused': {
+      if (isAreaRefusal(reason)) return [withFullStop(words.areaRefusal[reason]), words.areaRefusalDetail];
+
       const party = parties[decidingParty(parties.map(({ verdict }) => verdict))];
       return party?.verdict === 'no_quorum' ? about(party, refusalLines(party)) : [words.timedOutDetail];
     }
@@ -174,7 +183,7 @@ export const noticeMessage = (
   notice: Addressed,
 ): NonNullable<Notification['message']> => {
   const { request, terms } = subject;
-  const { template, to } = notice;
+  const { template } = notice;
   const parties = joinByParty(subject, subject.parties, (acts) => ({
     ...decidingAct(acts),
     presentation: presentActs(acts, 'pt-BR'),
@@ -192,7 +201,7 @@ export const noticeMessage = (
 
   return {
     subject: oneLine([subjects[template], order].filter(Boolean).join(': ')),
-    text: [...opening, '', ...bodyOf(joined, template, to)]
+    text: [...opening, '', ...bodyOf(joined, notice)]
       .map(oneLine)
       .join('\n')
       .replace(/\n{3,}/g, '\n\n')

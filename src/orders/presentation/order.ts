@@ -6,6 +6,7 @@ import { upgradeFactPrefix } from '../lifecycle/signing-state.ts';
 import {
   decidingParty,
   type FailureReason,
+  isAreaRefusal,
   isDecidedOnce,
   type OrderTerms,
   type WaitCause,
@@ -302,6 +303,10 @@ const stateOf = (order: PresentedOrder, words: OrderWording): State => {
   const { parties, waiting, signing } = order;
   const ended = endedWithoutVerdict(order, words);
   if (ended) return ended;
+  if (isAreaRefusal(order.failureReason)) {
+    const headline = words.areaRefusal[order.failureReason];
+    return { tone: 'bad', label: words.label.no_quorum, headline, details: [words.areaRefusalDetail] };
+  }
   if (waiting?.rejectedOperation) {
     const headline = words.rejected(waiting.rejectedOperation);
     return { tone: 'warn', label: words.label.waiting_partner, headline, details: [words.rejectedDetail] };

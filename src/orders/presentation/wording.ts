@@ -96,6 +96,12 @@ const ptBr = {
   reviewDetail: 'Uma segunda pessoa precisa revisar. A ordem é decidida de novo assim que ela responder.',
   cancelled: (when: string) => `Cancelada em ${when}`,
   abandoned: 'Abandonada antes de ser enviada',
+  areaRefusal: {
+    area_closed: 'A área foi encerrada antes da decisão',
+    outside_area_limits: 'A ordem está fora dos limites atuais da área',
+  },
+  areaRefusalDetail:
+    'Os parâmetros da área mudaram, e ela já não aceita esta ordem. Isso nada diz sobre os poderes de quem assinaria.',
   timedOut: (day: string) => `O prazo terminou em ${day} sem decisão`,
   timedOutDetail: 'Não é uma recusa: não se soube a tempo se há quórum.',
   unsignable: 'Ninguém mais pode assiná-la.',
@@ -217,6 +223,12 @@ const english: OrderWording = {
   reviewDetail: 'A second person must review it. The order is then decided again.',
   cancelled: (when) => `Cancelled on ${when}`,
   abandoned: 'Abandoned before it was processed',
+  areaRefusal: {
+    area_closed: 'The area was closed before the decision',
+    outside_area_limits: "The order is outside the area's present limits",
+  },
+  areaRefusalDetail:
+    "The area's parameters have changed, and it no longer accepts this order. This says nothing about the signers' powers.",
   timedOut: (day) => `The time limit passed on ${day} without a decision`,
   timedOutDetail: 'This is not a refusal: the quorum could not be determined in time.',
   unsignable: 'It can no longer be signed.',

@@ -3,7 +3,10 @@ import { hasAmount } from '../../partners/partners.ts';
 import type { FieldViolation } from '../../platform/http/problem.ts';
 import { signingHostsOf } from '../../shared/signing-url.ts';
 import { type CodedViolation, violation } from '../../shared/wording/violations/violations.ts';
+import type { OpenOrder } from '../model.ts';
 import type { PartialRequest, Party } from './request.ts';
+
+type Keys = Record<keyof ReferenceData, readonly { key: string; hasAmount?: boolean | undefined }[]>;
 
 type Refuse = (pointer: string, detail: CodedViolation) => void;
 
@@ -33,6 +36,37 @@ export const checkStandards = (
   return violations;
 };
 
+/**
+ * Whether an accepted order is within an area's present limits: its platform, method, powers, amount and parties. An
+ * order that declared its signers is outside them once the area has that power looked up.
+ */
+export const isWithinLimits = (
+  { request, terms }: Pick<OpenOrder, 'request' | 'terms'>,
+  area: AreaParameters,
+): boolean => {
+  const acts = [
+    { ...terms, key: request.power },
+    ...(request.furtherActs ?? []).map(({ power }, index) => ({ ...terms.furtherActs?.[index], key: power })),
+  ];
+  // The keys were in the bank's reference data when the order was accepted, so that is not read again.
+  const known = {
+    platforms: [{ key: request.platform }],
+    signatureMethods: [{ key: request.signatureMethod }],
+    powers: acts,
+  };
+
+  const broken: string[] = [];
+  const refuse: Refuse = (pointer) => void broken.push(pointer);
+  checkKeys(request, area, known, refuse);
+  checkAmount(request, area, known, refuse);
+  checkParties(request, area, refuse);
+
+  const isLookedUp = (key: string): boolean =>
+    area.powers.some(({ power, consultsPowers }) => power === key && consultsPowers);
+  const skipsLookup = acts.some(({ key, consultsPowers }) => !consultsPowers && isLookedUp(key));
+  return broken.length === 0 && !(request.signing && skipsLookup);
+};
+
 /** Signers trust a link in the bank's message, so an order cannot send them to a host of its own choice. */
 const checkSigningUrl = (
   { signingUrl, contractId }: PartialRequest,
@@ -53,7 +87,7 @@ const checkSigningUrl = (
 const checkKeys = (
   { platform, signatureMethod, power, furtherActs = [] }: PartialRequest,
   area: AreaParameters,
-  domains: ReferenceData,
+  domains: Keys,
   refuse: Refuse,
 ): void => {
   const check = (
@@ -84,7 +118,7 @@ const checkKeys = (
 const checkAmount = (
   { amountCents, openAmount, power, furtherActs = [] }: PartialRequest,
   { amount: { required, minCents, maxCents } }: AreaParameters,
-  { powers }: ReferenceData,
+  { powers }: Keys,
   refuse: Refuse,
 ): void => {
   const pointer = '/amountCents';

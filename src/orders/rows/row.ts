@@ -57,6 +57,8 @@ export const reasonWords: Readonly<Record<string, string>> = {
   person_unknown: 'Pessoa não cadastrada',
   person_deceased: 'Pessoa falecida',
   person_incapable: 'A pessoa não pode assinar por si',
+  area_closed: 'A área foi encerrada',
+  outside_area_limits: 'Fora dos limites atuais da área',
   undetermined: 'Não foi possível decidir no prazo',
   abandoned: 'O rascunho passou do prazo',
   cancelada: 'Cancelada pela área',

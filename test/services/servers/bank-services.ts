@@ -7,7 +7,9 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-const adapters = `import { definePartnerAdapter } from 'lastro/partners';
+const adaptersOf = (
+  servesParameters: boolean,
+): string => `import { definePartnerAdapter } from 'lastro/partners';
 
 const passOn = (operation, input) =>
   definePartnerAdapter(operation, async (_, http) => (await http.get('/' + operation)).json, {
@@ -18,11 +20,12 @@ export default [
   passOn('powers', { company: '12ABC34501DE35', power: 'sign_credit_contract' }),
   passOn('people', { documents: [] }),
   passOn('registry', { company: '12ABC34501DE35', documents: [] }),
+  ${servesParameters ? "passOn('parameters', { areaId: 'CRD01' })," : ''}
 ];
 `;
 
 /** `answers` has each operation's response, or a status. Any other path gets 400. `paths` lists what was asked. */
-export const startBankServices = async (lacks: string[]) => {
+export const startBankServices = async (lacks: string[], { servesParameters = false } = {}) => {
   const answers: Record<string, unknown> = {};
   const paths = new Set<string>();
   const server = createServer(({ url = '' }, response) => {
@@ -41,10 +44,17 @@ export const startBankServices = async (lacks: string[]) => {
   const connection = { url: `http://127.0.0.1:${(server.address() as AddressInfo).port}`, lacks };
   await writeFile(
     env.LASTRO_CONNECTIONS,
-    JSON.stringify({ partners: { powers: connection, people: connection, registry: connection } }),
+    JSON.stringify({
+      partners: {
+        powers: connection,
+        people: connection,
+        registry: connection,
+        ...(servesParameters && { parameters: connection }),
+      },
+    }),
   );
   await mkdir(env.LASTRO_PARTNERS);
-  await writeFile(join(env.LASTRO_PARTNERS, 'bank.ts'), adapters);
+  await writeFile(join(env.LASTRO_PARTNERS, 'bank.ts'), adaptersOf(servesParameters));
 
   return {
     env,
