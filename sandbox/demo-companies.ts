@@ -271,7 +271,7 @@ const uncertain: Written = {
   contradictory_answer: {
     name: 'Editora Ponta Negra Ltda.',
     members: { diretora: 'Cecília Rocha' },
-    rules: [{ combinacoes: [requires(['Z', 1])] }],
+    rules: [{ combinacoes: [requires(['A', 1]), requires(['A', 2])] }],
   },
 };
 

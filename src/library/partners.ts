@@ -17,7 +17,7 @@ export {
 } from '../partners/adapters/adapter.ts';
 export { type AdapterViolation, checkPartnerAdapter } from '../partners/adapters/conformance.ts';
 export type { RecordedResponse } from '../partners/adapters/run.ts';
-export { decimalCents } from '../partners/money.ts';
+export { centsFromReais, decimalCents } from '../partners/money.ts';
 export { birthdaysOf } from '../partners/people.ts';
 export { validityOf } from '../partners/powers/terms.ts';
 export type { Fact, Group, Reservation, Rule } from '../quorum/contract.ts';

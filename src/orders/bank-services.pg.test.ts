@@ -36,6 +36,7 @@ beforeAll(async () => {
   const areas = [
     { id: 'CRD01', name: 'Crédito' },
     { id: 'GIRO', name: 'Giro', requiresCivilRecords: false },
+    { id: 'ENV01', name: 'Envelopes', tracksSignatures: false },
   ];
   await runCommand(registerMandates, ['mandates', 'apply', '-'], {
     pool: desk.db,
@@ -65,7 +66,7 @@ const pdfText = async ({ orderKey }: OrderView): Promise<string> =>
 
 describe('a response that the contract rejects', () => {
   it('is a failed integration, in the order and the metrics, until it is corrected', async () => {
-    bank.answers.powers = { ...powers, groups: [] };
+    bank.answers.powers = { ...powers, representatives: [] };
     const order = await place();
 
     expect(order.waiting).toMatchObject({ reason: 'waiting_partner', rejectedOperation: 'powers' });
@@ -79,6 +80,95 @@ describe('a response that the contract rejects', () => {
     bank.answers.powers = powers;
     expect((await desk.until(order.orderKey, isDecided)).verdict).toBe('quorum');
   });
+});
+
+describe('ordinary responses of a powers service', () => {
+  const ruleOf = (...requirements: object[][]) => ({
+    ...powers.rules[0],
+    alternatives: requirements.map((requires, index) => ({ id: `way-${index}`, requires })),
+  });
+  const omittedNote =
+    'Uma regra cita o grupo B, que o sistema de poderes não informou e por isso conta como vazio.';
+
+  it('a group that a rule names and the response omits is empty, and the decision says so', async () => {
+    bank.answers.powers = { ...powers, rules: [ruleOf([{ group: 'B', min: 1 }], [{ group: 'A', min: 2 }])] };
+    const order = await place();
+
+    expect(order).toMatchObject({ verdict: 'quorum', parties: [{ combinationsTotal: 1 }] });
+    expect(order.presentation.details).toContain(omittedNote);
+    expect(order.parties[0].input.context.omittedGroups).toEqual(['B']);
+  });
+
+  it.each([{ min: 1 }, { min: 'all' }, { min: 'majority' }, { min: 'all', by: 'weight' }])(
+    'nobody meets the requirement %j of an omitted group',
+    async (requirement) => {
+      const both = [
+        { group: 'A', min: 1 },
+        { group: 'B', ...requirement },
+      ];
+      bank.answers.powers = { ...powers, rules: [ruleOf(both)] };
+      const order = await place();
+
+      expect(order.failureReason).toBe('no_grouping');
+      expect(order.presentation.details).toContain(omittedNote);
+    },
+  );
+
+  it("a sub-delegate has no power if the delegator's group is omitted", async () => {
+    const groups = [{ id: 'A', members: [{ person: ana, source: { group: 'B', person: bia } }] }];
+    const rules = [ruleOf([{ group: 'A', min: 1 }], [{ group: 'B', min: 1 }])];
+    bank.answers.powers = { ...powers, groups, rules };
+
+    const order = await place();
+    expect(order.verdict).not.toBe('quorum');
+    await desk.call('POST', `/v1/orders/${order.orderKey}/cancel`, { as });
+  });
+
+  it('a person who is listed twice is one person, with the reservations of both entries', async () => {
+    const suspended = { document: bia, reservations: [{ kind: 'suspended' }] };
+    bank.answers.powers = { ...powers, representatives: [...powers.representatives, suspended] };
+
+    expect((await place()).parties[0].people.map(({ signer }) => signer).sort()).toEqual([false, true]);
+  });
+
+  it('the error about an unknown value names the allowed ones', async () => {
+    bank.answers.powers = { ...powers, unavailable: ['tudo'] };
+    const order = await place();
+
+    expect(order.timeline.at(-1).detail.error).toContain('expected one of "groups"|"rules"');
+    await desk.call('POST', `/v1/orders/${order.orderKey}/cancel`, { as });
+  });
+});
+
+describe('an area that invites signers but does not track their signatures', () => {
+  const read = async (path: string) => (await desk.call('GET', `/v1/orders/${path}`, { as })).body.items;
+
+  it.each([null, '', 'NAO POSSUI'])(
+    'says that a needed signer with the address %j was not reached',
+    async (email) => {
+      const jointly = [{ id: 'both', requires: [{ group: 'A', min: 2 }] }];
+      bank.answers.powers = { ...powers, rules: [{ ...powers.rules[0], alternatives: jointly }] };
+      bank.answers.people = [contact, { ...contact, document: bia, name: 'Bia', email }];
+
+      const { orderKey, state } = await place({ areaId: 'ENV01' });
+      await notified(desk, orderKey, 'signature_requested', 1);
+
+      expect(state).toBe('not_tracked');
+      await expect
+        .poll(async () => (await read(`${orderKey}/invitations`)).map(({ status }) => status).sort())
+        .toEqual(['no_address', 'sent']);
+      expect((await read('unreached'))[0]).toMatchObject({
+        orderKey,
+        people: [{ name: 'Bia', status: 'no_address' }],
+      });
+
+      await desk.db.query(
+        `UPDATE envelopes SET decidido_em = now() - interval '8 days' WHERE envelope_id = $1`,
+        [orderKey],
+      );
+      expect(await read('unreached')).toEqual([]);
+    },
+  );
 });
 
 describe("a reservation in the bank's own words", () => {

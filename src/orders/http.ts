@@ -118,7 +118,7 @@ export const orderRoutes =
             problems: ['partner-unavailable'],
             summary: 'Create an order',
             description:
-              'Returns the draft; the decision follows asynchronously. With `wait`, returns the whole order if it is decided, or needs a review, in that time. A retry with the same `Idempotency-Key` and body within 24 hours returns the same order.',
+              'Returns the draft; the decision follows asynchronously. With `wait`, returns the whole order if it is decided, or needs a review, in that time. A retry with the same `Idempotency-Key` and body within 24 hours returns the same order. Without a key, a request with a `contractId` returns the order that has the same body, unless that order has ended unsigned.',
           },
           { parsesInThread: true },
         ),

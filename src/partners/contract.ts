@@ -150,6 +150,8 @@ export type CompanyPowers = {
   unavailable: Source[];
   /** Display names of groups, by id. */
   groupNames?: Record<string, string>;
+  /** The ids of the groups that a rule names and the partner omitted. They are in `groups`, without members. */
+  omittedGroups?: string[];
   /** Conditions that the rules name in `needs` and `unless`, such as a board's approval. */
   facts?: Fact[];
   /**

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { signingHosts, signingUrl } from '../shared/signing-url.ts';
 import type { Channel } from './channel.ts';
 import type { Call, PartnerResult, PartyType } from './contract.ts';
-import { amount } from './money.ts';
+import { decimalCents } from './money.ts';
 
 const days = z.int().min(0).max(36_500);
 const signingSeconds = z
@@ -40,8 +40,8 @@ export const areaSchema = z
     garante_divida_propria: z.boolean().nullish(),
     valor: z.object({
       obrigatorio: z.boolean(),
-      minimo: amount.nullable().default(null),
-      maximo: amount.nullable().default(null),
+      minimo: decimalCents.nullable().default(null),
+      maximo: decimalCents.nullable().default(null),
     }),
     garantidores: z.object({ minimo: z.int().min(0), maximo: z.int().min(0) }),
     maximo_representantes: z.int().min(1),

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { isLocalDate, startOfDay } from '../shared/local-days.ts';
+import { emailOrNull, phoneOrNull } from './addresses.ts';
 import type { Channel } from './channel.ts';
 import type { Call, CivilRecord, PartnerResult, PersonContact } from './contract.ts';
 
@@ -11,8 +12,8 @@ const text = z
 const contact = z.object({
   cpf: z.string(),
   nome: z.string(),
-  email: text,
-  telefone: text,
+  email: emailOrNull.default(null),
+  telefone: phoneOrNull.default(null),
   falecida: z.boolean().nullish(),
 });
 

@@ -13,3 +13,7 @@ export const withDefault = <Schema extends z.ZodType>(schema: Schema, fallback: 
     .nullable()
     .default(fallback)
     .overwrite((value) => value ?? structuredClone(fallback)) as z.ZodType as z.ZodDefault<Schema>;
+
+/** An optional list. An empty one counts as absent, since many serializers write it for an unset field. */
+export const optionalList = <Schema extends z.ZodType<unknown[]>>(schema: Schema): z.ZodOptional<Schema> =>
+  optional(schema).overwrite((list) => (list?.length ? list : undefined));

@@ -122,7 +122,7 @@ const describeDeliveries = async (api: Client, { orderKey }: Order): Promise<str
 
 /** Describes the invitations of an order that may be signed, or says why the API does not list them. */
 const describeInvitations = async (api: Client, order: Order): Promise<string> => {
-  if (!order.presentation.signable) {
+  if (!order.presentation.signable && order.state !== 'not_tracked') {
     return '';
   }
 

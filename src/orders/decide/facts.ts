@@ -27,6 +27,7 @@ export type PartyPowers = Pick<CompanyPowers, 'representatives' | 'groups' | 'ru
       CompanyPowers,
       | 'name'
       | 'groupNames'
+      | 'omittedGroups'
       | 'facts'
       | 'approvals'
       | 'isUnknown'

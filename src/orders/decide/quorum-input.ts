@@ -13,7 +13,7 @@ import type {
   Restriction,
   Rule,
 } from '../../quorum/contract.ts';
-import { namesIn } from '../../quorum/quorum.ts';
+import { isDocumentNumber, namesIn } from '../../quorum/quorum.ts';
 import type { OrderParty, OrderTerms } from '../model.ts';
 import type { Act } from '../request/request.ts';
 import type { OrderFacts, PartyPowers } from './facts.ts';
@@ -110,6 +110,9 @@ export const companyInput = (
     context: {
       ...base.context,
       ...(powers.groupNames && { groupNames: powers.groupNames }),
+      ...(powers.omittedGroups && {
+        omittedGroups: powers.omittedGroups.map((id) => (isDocumentNumber(id) ? idOf(id) : id)),
+      }),
       ...(powers.sources && { sources: powers.sources }),
       ...notesOf(powers, contacts, idOf),
       ...(powers.isUnknown && { unknownCompany: true }),

@@ -36,7 +36,8 @@ export const addInvitationRoutes = (app: App, deps: CertifyingDeps): void => {
       problems: ['order-archived'],
       operationId: 'listInvitations',
       summary: 'Show whether each missing signer was invited',
-      description: 'Empty if the order may not be signed now, or if its area notifies the signers itself.',
+      description:
+        'Empty if the order may not be signed now, or if its area notifies the signers itself. An order whose signatures are not tracked lists all its signers.',
     }),
     async (request) => {
       await requireOrder(deps, readerOf(deps, request), request.params.orderKey);

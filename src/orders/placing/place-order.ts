@@ -1,4 +1,6 @@
 import type { z } from 'zod';
+import { mayUseArea } from '../../platform/http/auth.ts';
+import { BodyFromThread } from '../../platform/http/hooks/json-body.ts';
 import {
   type IdempotencyKey,
   keyOfBody,
@@ -17,8 +19,10 @@ import type { OrdersDeps } from '../dependencies.ts';
 import { isWithdrawable } from '../lifecycle/signing-state.ts';
 import { partiesOf } from '../model.ts';
 import { conflict } from '../problems.ts';
-import type { OrderRequest } from '../request/request.ts';
+import type { ReadOrder } from '../request/read-order.ts';
+import { type OrderRequest, parseOrderRequest } from '../request/request.ts';
 import { insertOrders, type NewOrder } from '../store/orders.ts';
+import { type EarlierOrder, findLiveOrders, findRepeats } from '../store/repeated-orders.ts';
 import { readSigning } from '../store/signing.ts';
 import { applyEvent } from '../store/write-change.ts';
 import { getOrder } from '../view/find-orders.ts';
@@ -32,7 +36,8 @@ export type PlacedOrder = StoredResponse & { replayed: boolean };
 
 /**
  * Validates an order against the area's standards, then commits the draft, its event, its audit row, its
- * idempotent response and its job in one transaction.
+ * idempotent response and its job in one transaction. A request without an idempotency key that repeats a live
+ * order's body and contract id gets that order's response.
  * @throws Problem `validation-failed` with every violation; `forbidden` for another area;
  * `idempotency-key-reused`; `request-in-progress`; `partner-unavailable` if the standards cannot be read
  */
@@ -48,43 +53,73 @@ export const placeOrder = async (
     const accepted = await checkOrder(deps, caller, body);
     const { order, answer } = buildOrder(deps, caller, accepted, key);
 
-    const isStored = await storeOrder(deps, order);
-    if (!isStored) throw requestInProgress();
-    return { ...answer, replayed: false };
+    const result = await storeOrder(deps, order);
+    if (result === 'key-in-use') throw requestInProgress();
+    if (result === 'stored') return { ...answer, replayed: false };
+    return { ...createdResponse(result, order.request), replayed: true };
   } catch (error) {
     // A caller who has lost access to the area must not get the replayed response either.
     if (error instanceof Problem && error.type === 'forbidden') throw error;
 
     // Look up a stored response only after a failure, which saves a query for every new order. A repeated
-    // request always reaches this point: its idempotency key is already in use, or it fails earlier because a
-    // partner is down or the validation rules have changed.
-    const answered = key && (await previousResponse(deps.db, key, deps.clock()));
+    // request reaches this point because its idempotency key is already in use, or because a partner is down or
+    // the validation rules have changed.
+    const answered = key
+      ? await previousResponse(deps.db, key, deps.clock())
+      : error instanceof Problem && (await responseOfLiveOrder(deps, caller, body));
     if (answered) return { ...answered, replayed: true };
     throw error;
   }
 };
 
+/** Returns the response of the live order that a request repeats. */
+const responseOfLiveOrder = async (
+  { db, clock }: OrdersDeps,
+  { principal }: Caller,
+  body: unknown,
+): Promise<StoredResponse | null> => {
+  const read: Pick<ReadOrder, 'request' | 'violations'> =
+    body instanceof BodyFromThread ? body.result : parseOrderRequest(body);
+  if (read.violations.length > 0) return null;
+
+  const request = read.request as OrderRequest;
+  if (request.contractId === undefined || !mayUseArea(principal, request.areaId)) return null;
+
+  const [live] = await findLiveOrders(db, [request], clock());
+  return live ? createdResponse(live, request) : null;
+};
+
 const assignPriority = openFairPriority();
 
-/**
- * Stores an order and its job. Concurrent orders share a transaction. Returns false if the order's
- * Idempotency-Key is already in use.
- */
-const storeOrder = batched(
-  ({ db, jobs }: Pick<OrdersDeps, 'db' | 'jobs'>, orders: readonly NewOrder[]): Promise<boolean[]> =>
-    transaction(db, async (tx) => {
-      const stored = await insertOrders(tx, orders);
+type StoreResult = 'stored' | 'key-in-use' | EarlierOrder;
 
-      const taken = orders.filter((_, index) => stored[index]);
+/** Stores an order and its job, unless it repeats an earlier order. Concurrent orders share a transaction. */
+const storeOrder = batched(
+  ({ db, jobs }: Pick<OrdersDeps, 'db' | 'jobs'>, orders: readonly NewOrder[]): Promise<StoreResult[]> =>
+    transaction(db, async (tx) => {
+      const repeats = await findRepeats(tx, orders);
+      const fresh = orders.filter((order) => !repeats.has(order));
+      const stored = await insertOrders(tx, fresh);
+
+      const taken = fresh.filter((_, index) => stored[index]);
       await jobs.enqueueAll(
         tx,
         assemblyQueue,
         taken.map(({ orderKey, requestId }) => ({ orderKey, requestId, attempt: 0 })),
         taken.map(({ request }) => assignPriority(request.areaId)),
       );
-      return stored;
+      return orders.map((order) => repeats.get(order) ?? (taken.includes(order) ? 'stored' : 'key-in-use'));
     }),
 );
+
+const createdResponse = (
+  { orderKey, createdAt, decideBy }: EarlierOrder,
+  request: OrderRequest,
+): StoredResponse => ({
+  status: 201,
+  location: `/v1/orders/${orderKey}`,
+  body: JSON.stringify(buildCreatedView(orderKey, request, createdAt, decideBy)),
+});
 
 const buildOrder = (
   { clock }: OrdersDeps,
@@ -95,12 +130,7 @@ const buildOrder = (
   const now = clock();
   const orderKey = newId('ord', now);
   const decideBy = new Date(now.getTime() + limitSeconds * 1_000);
-
-  const answer = {
-    status: 201,
-    location: `/v1/orders/${orderKey}`,
-    body: JSON.stringify(buildCreatedView(orderKey, request, now, decideBy)),
-  };
+  const answer = createdResponse({ orderKey, createdAt: now, decideBy }, request);
 
   const order = {
     orderKey,

@@ -3,7 +3,7 @@ import { type FieldViolation, maxViolations } from '../../platform/http/problem.
 import { isCnpj, withoutPunctuation } from '../../shared/cpf-cnpj.ts';
 import { expectedBy } from '../../shared/expected.ts';
 import { formatPointer, valueAt } from '../../shared/json-pointer.ts';
-import { optional, withDefault } from '../../shared/optional-field.ts';
+import { optional, optionalList, withDefault } from '../../shared/optional-field.ts';
 import { detailOf, failsWith, withCode } from '../../shared/schema-violations.ts';
 import { signingUrl } from '../../shared/signing-url.ts';
 import { isStorableText } from '../../shared/storable-text.ts';
@@ -152,9 +152,9 @@ export const orderRequestSchema = z.strictObject({
   securesOwnDebt: optional(z.boolean()).describe(
     "Whether the requester's mortgage secures its own debt, and so is no guarantee. Default: true for a further act of a loan or CCB, and the area's default for a mortgage alone.",
   ),
-  representatives: optional(z.array(representative).max(500)),
-  signing: optional(z.array(signing).max(101).overwrite(withPlainDocuments)),
-  signers: optional(z.array(cpf).min(1).max(500)).describe(
+  representatives: optionalList(z.array(representative).max(500)),
+  signing: optionalList(z.array(signing).max(101).overwrite(withPlainDocuments)),
+  signers: optionalList(z.array(cpf).max(500)).describe(
     'CPFs of the intended signers, for all parties. Only they are asked to sign, and a party with no combination among them has no quorum. Default: everyone who is in a combination.',
   ),
   signingDeadline: optional(deadlineSchema).describe(

@@ -1,7 +1,7 @@
 import { mailObstacleSql } from '../../platform/messaging/notifications.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { involvesSql } from './affected-orders.ts';
-import { addressHashSql, isWantedSql } from './notices.ts';
+import { addressHashSql, isInvitedSql, isWantedSql } from './notices.ts';
 
 // Reads whether the people whom an order still needs have been invited at their current address.
 
@@ -33,7 +33,7 @@ const invitationsSql = `
     SELECT * FROM notificacoes n
     WHERE n.envelope_id = p.envelope_id AND n.destinatario = p.pessoa_id AND n.modelo = 'signature_requested'
     ORDER BY n.enviada_em DESC LIMIT 1) n ON true
-  WHERE p.envelope_id = e.envelope_id AND ${isWantedSql}
+  WHERE p.envelope_id = e.envelope_id AND ${isInvitedSql}
   ORDER BY p.pessoa_id, p.parte`;
 
 export const readInvitations = async (db: Db, orderKey: string): Promise<InvitationRow[]> => {
@@ -68,6 +68,12 @@ const isBlockedSql = `(t.conferencia->>'sufficient')::boolean IS NOT TRUE
 /** Limits the search to the newest open orders. Open orders can pile up if nobody reports their signatures. */
 const maxExamined = 10_000;
 
+/** Nobody reports the end of an order whose signatures are not tracked, so it is listed for this long. */
+const untrackedDays = 7;
+
+const newestSql = (condition: string): string => `SELECT * FROM order_states
+  WHERE ${condition} AND ($1::text[] IS NULL OR area_id = ANY ($1)) ORDER BY envelope_id DESC LIMIT ${maxExamined}`;
+
 /**
  * Returns the newest orders that are blocked by a signer who received no invitation. Unsent invitations are ignored for
  * five minutes after the decision, because they are probably still queued.
@@ -82,8 +88,11 @@ export const readUnreachedOrders = async (
        (SELECT json_build_object('document', documento, 'name', nome) FROM partes t
         WHERE t.envelope_id = e.envelope_id AND t.parte = 0) AS requester, unreached.people
      FROM (
-       SELECT * FROM order_states WHERE is_open AND ($1::text[] IS NULL OR area_id = ANY ($1))
-       ORDER BY envelope_id DESC LIMIT ${maxExamined}
+       (${newestSql('is_open')})
+       UNION ALL
+       SELECT * FROM (${newestSql(`desfecho_assinatura = 'nao_acompanhada'`)}) untracked
+       WHERE decidido_em > now() - interval '${untrackedDays} days'
+       ORDER BY envelope_id DESC
      ) e, LATERAL (
        SELECT array_agg(person) AS ids, json_agg(json_build_object('name', name, 'status', status) ORDER BY name) AS people
        FROM (${invitationsSql}) i

@@ -43,6 +43,9 @@ export const isWantedSql = `e.is_open AND e.recorded_hold IS NULL AND p.signatar
       WHERE t.envelope_id = p.envelope_id AND t.parte = p.parte AND c ? p.pessoa_id))
   AND NOT EXISTS (SELECT FROM partes t WHERE t.envelope_id = p.envelope_id AND t.parte = p.parte AND (t.conferencia->>'sufficient')::boolean)`;
 
+/** SQL condition: participant `p` of order `e` is to be invited, whether or not Lastro tracks the signatures. */
+export const isInvitedSql = `(${isWantedSql} OR (e.signing_state = 'not_tracked' AND p.signatario))`;
+
 /**
  * SQL condition: participant `p` of order `e` is not known to have died, by their own record or as a party. An order
  * that has ended may be retained, but whoever was erased since hears no more of it.
@@ -63,8 +66,7 @@ const pendingNoticesSql = prepared(
        CASE WHEN e.recorded_hold IS NULL THEN 'signature_requested' ELSE 'order_held' END AS modelo,
        p.documento, p.nome, p.email, p.telefone, NULL AS motivo, ${addressHashSql('p')} AS address
      FROM order_states e JOIN participantes p USING (envelope_id)
-     WHERE e.envelope_id = $1 AND (${isWantedSql} OR e.recorded_hold->>'reason' IN ('no_quorum', 'needs_review')
-         OR (e.signing_state = 'not_tracked' AND p.signatario))
+     WHERE e.envelope_id = $1 AND (${isInvitedSql} OR e.recorded_hold->>'reason' IN ('no_quorum', 'needs_review'))
        AND (e.parametros->>'notifyParticipants')::boolean AND ${mayBeContactedSql}
      ORDER BY p.pessoa_id, p.parte
    )

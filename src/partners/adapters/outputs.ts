@@ -4,10 +4,11 @@ import { parseInput } from '../../quorum/quorum.ts';
 import { isCnpj } from '../../shared/cpf-cnpj.ts';
 import { signingHosts, signingUrl } from '../../shared/signing-url.ts';
 import { isCpf } from '../../shared/wording/check-digits.ts';
+import { emailOrNull, phoneOrNull } from '../addresses.ts';
 import type { CompanyPowers } from '../contract.ts';
 import { assertConsistentArea } from '../parameters.ts';
 import { withPersonIds } from '../person-ids.ts';
-import { assertConsistent, representativeName } from '../powers/powers.ts';
+import { assertConsistent, normalised, representativeName } from '../powers/powers.ts';
 import type { Input, Operation, Output } from './adapter.ts';
 
 /** The validated result type of each operation. */
@@ -46,8 +47,8 @@ const distinct = <Item extends z.ZodType<{ document: string }>>(item: Item) =>
 const contact = z.strictObject({
   document: cpf,
   name: z.string(),
-  email: text,
-  phone: text,
+  email: emailOrNull,
+  phone: phoneOrNull,
   alive: z.boolean().nullable(),
   capableFrom: instant.nullable().optional(),
 });
@@ -140,7 +141,7 @@ const powersShape = z.strictObject({
 
 const readPowers = (output: unknown, { company, power }: Input<'powers'>): CompanyPowers => {
   const none = { representatives: [], groups: [], rules: [] };
-  const powers = { company, power, ...powersShape.parse(output === null ? none : output) };
+  const powers = normalised({ company, power, ...powersShape.parse(output === null ? none : output) });
   const ids = new Map<string, string>();
   const idOf = (document: string): string =>
     ids.get(document) ?? ids.set(document, `p${ids.size}`).get(document) ?? '';

@@ -49,9 +49,7 @@ describe('a powers service response', () => {
   it.each([
     ['another company', { cnpj: '00000000000191' }],
     ['another power', { poder: 'open_account' }],
-    ['a person twice', { representantes: [representative('1'), representative('1'), representative('2')] }],
     ['a member who represents nobody', { representantes: [representative('1')] }],
-    ['a group that is not there', { grupos: [] }],
     ['a rule twice', { regras: [rule, rule] }],
     [
       'a term that ends before it begins',
@@ -61,6 +59,31 @@ describe('a powers service response', () => {
     ],
   ])('rejects an inconsistent response from the signing powers service: %s', (_, change) => {
     expect(() => readPowers({ ...answer, ...change }, asked)).toThrow();
+  });
+
+  it('lists once a person who appears for each group, with the reservations of every entry', () => {
+    const limit = { tipo: 'limite_valor', valor_maximo: '10.00' };
+    const representantes = [
+      { cpf: '1', ressalvas: [limit] },
+      representative('2'),
+      { ...representative('1'), ressalvas: [limit, { tipo: 'suspensao' }] },
+    ];
+
+    expect(readPowers({ ...answer, representantes }, asked).representatives).toEqual([
+      {
+        document: '1',
+        name: 'Pessoa 1',
+        reservations: [{ kind: 'value_limit', maxCents: 1_000 }, { kind: 'suspended' }],
+      },
+      { document: '2', name: 'Pessoa 2', reservations: [] },
+    ]);
+  });
+
+  it('reads a group that a rule names and the response omits as empty', () => {
+    expect(readPowers({ ...answer, grupos: [] }, asked)).toMatchObject({
+      groups: [{ id: 'A', members: [] }],
+      omittedGroups: ['A'],
+    });
   });
 
   it('keeps CPFs out of error messages', () => {
@@ -73,6 +96,7 @@ describe('a powers service response', () => {
     const powers = readPowers({ ...answer, grupos: [], fontes_indisponiveis: ['grupos'] }, asked);
     expect(powers.unavailable).toEqual(['groups']);
     expect(powers.groups).toEqual([{ id: 'A', members: [] }]);
+    expect(powers.omittedGroups).toBeUndefined();
   });
 });
 

@@ -1,8 +1,8 @@
+import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
-import type { Group, Rule, Source } from '../../quorum/contract.ts';
 import { namesIn } from '../../quorum/quorum.ts';
 import type { Channel } from '../channel.ts';
-import type { Call, CompanyPowers, PartnerResult } from '../contract.ts';
+import type { Call, CompanyPowers, PartnerResult, Representative } from '../contract.ts';
 import { companyName } from '../registry.ts';
 import {
   documentOf,
@@ -63,7 +63,6 @@ const assertDistinct = (what: string, ids: readonly string[]): void => {
 /** Throws if a response is internally inconsistent, since there is no way to tell which part is wrong. */
 export const assertConsistent = ({ representatives, groups, rules }: CompanyPowers): void => {
   const documents = representatives.map(({ document }) => document);
-  assertDistinct('representantes', documents);
   assertDistinct('grupos', idsOf(groups));
   assertDistinct('regras', idsOf(rules));
   for (const { alternatives = [] } of rules) {
@@ -77,26 +76,41 @@ export const assertConsistent = ({ representatives, groups, rules }: CompanyPowe
   if (mentioned.some((document) => !registered.has(document))) {
     throw new Error('a group or rule refers to a person who is not a representative');
   }
-  const present = new Set(idsOf(groups));
-  if (namesIn(rules, ['group']).some((id) => !present.has(id))) {
-    throw new Error('a rule refers to a group that is not in the response');
+};
+
+/** Merges the entries of a person who is listed once for each group. Every reservation of any entry binds them. */
+const mergedByDocument = (representatives: readonly Representative[]): Representative[] => {
+  const merged = new Map<string, Representative>();
+
+  for (const entry of representatives) {
+    const known = merged.get(entry.document) ?? { ...entry, reservations: [] };
+    const added = entry.reservations.filter(
+      (reservation) => !known.reservations.some((other) => isDeepStrictEqual(other, reservation)),
+    );
+    const reservations = [...known.reservations, ...added];
+    merged.set(entry.document, { ...known, name: known.name || entry.name, reservations });
   }
+  return [...merged.values()];
 };
 
 /**
- * If the powers service could not fetch the signer groups, returns an empty placeholder for each missing
- * group that a rule refers to. Placeholders never count towards a quorum.
+ * Lists each person once, and adds an empty group for each one that a rule names and the response omits, as a service
+ * does once the last member has left. An empty group meets no requirement, not even "all", so it grants nothing.
  */
-const standIns = (
-  groups: readonly Group[],
-  rules: readonly Rule[],
-  unavailable: readonly Source[],
-): Group[] =>
-  unavailable.includes('groups')
-    ? namesIn(rules, ['group'])
-        .filter((id) => !groups.some((group) => group.id === id))
-        .map((id) => ({ id, members: [] }))
-    : [];
+export const normalised = (powers: CompanyPowers): CompanyPowers => {
+  const { representatives, groups, rules, unavailable } = powers;
+  // An adapter's groups are not validated yet.
+  const listed = new Set(namesIn(groups, ['id']));
+  const omitted = [...new Set(namesIn(rules, ['group']))].filter((id) => !listed.has(id));
+  const isKnownEmpty = omitted.length > 0 && !unavailable.includes('groups');
+
+  return {
+    ...powers,
+    representatives: mergedByDocument(representatives),
+    groups: [...groups, ...omitted.map((id) => ({ id, members: [] }))],
+    ...(isKnownEmpty && { omittedGroups: omitted }),
+  };
+};
 
 /**
  * Converts a powers service response to the quorum contract's form, with people identified by CPF.
@@ -108,10 +122,8 @@ export const readPowers = (json: unknown, asked: { company: string; power: strin
     throw new Error('the response is for a different company or power than the one requested');
   }
   const unavailable = given.fontes_indisponiveis.map((name) => sources[name]);
-  const rules = given.regras.map((rule) => readRule(rule, asked.power));
-  const groups = given.grupos.map(readGroup);
   const groupNames = given.grupos.flatMap(({ id, nome }) => (nome ? [[id, nome]] : []));
-  const powers: CompanyPowers = {
+  const powers = normalised({
     ...asked,
     name: given.nome,
     representatives: given.representantes.map((representative) => ({
@@ -120,9 +132,9 @@ export const readPowers = (json: unknown, asked: { company: string; power: strin
       reservations: representative.ressalvas.map(readReservation),
       ...(representative.cnpj !== undefined && { company: true as const }),
     })),
-    groups: [...groups, ...standIns(groups, rules, unavailable)],
+    groups: given.grupos.map(readGroup),
     ...(groupNames.length > 0 && { groupNames: Object.fromEntries(groupNames) }),
-    rules,
+    rules: given.regras.map((rule) => readRule(rule, asked.power)),
     unavailable: [...new Set(unavailable)],
     ...(given.fatos.length > 0 && {
       facts: given.fatos.map(({ id, texto, consta, valido_ate }) => ({
@@ -132,7 +144,7 @@ export const readPowers = (json: unknown, asked: { company: string; power: strin
         ...(valido_ate && { to: validityOf(null, valido_ate).to }),
       })),
     }),
-  };
+  });
   assertConsistent(powers);
   return powers;
 };

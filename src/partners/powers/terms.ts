@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Alternative, Group, Membership, Reservation, Rule } from '../../quorum/contract.ts';
 import { endOfDay, isLocalDate, startOfDay } from '../../shared/local-days.ts';
-import { amount } from '../money.ts';
+import { decimalCents } from '../money.ts';
 
 /**
  * Converts the powers service's format to the quorum contract's. The service uses inclusive local dates and
@@ -64,7 +64,7 @@ const periods = {
 
 const reservationSchema = z.discriminatedUnion('tipo', [
   z
-    .strictObject({ tipo: z.literal('limite_valor'), valor_maximo: amount, ...scope, ...note })
+    .strictObject({ tipo: z.literal('limite_valor'), valor_maximo: decimalCents, ...scope, ...note })
     // The limit is inclusive in both the powers service and the quorum contract: "até 100000.00" allows that
     // amount, and `maxCents` blocks only higher ones.
     .transform(
@@ -73,7 +73,7 @@ const reservationSchema = z.discriminatedUnion('tipo', [
   z
     .strictObject({
       tipo: z.literal('limite_periodo'),
-      valor_maximo: amount,
+      valor_maximo: decimalCents,
       periodo: z.enum(['dia', 'semana', 'mes', 'trimestre', 'semestre', 'ano']),
       ...scope,
       ...note,
@@ -277,7 +277,7 @@ const ruleSchema = z
     vigente_de: openDate,
     vigente_ate: openDate,
     faixa: z
-      .strictObject({ de: amount.nullish(), ate: amount.nullish() })
+      .strictObject({ de: decimalCents.nullish(), ate: decimalCents.nullish() })
       .refine(({ de, ate }) => isOrdered(de, ate))
       .nullish(),
     combinacoes: z.array(alternativeSchema).default([]),

@@ -118,6 +118,8 @@ export const presentationEnglish: PresentationWording = {
 
   fewerSigners: (role, since, before, after) =>
     `Since ${since}, fewer people hold the role ${role}: the rule asked for ${before} signatures, and now asks for ${after}.`,
+  omittedGroup: (group) =>
+    `A rule names the group ${group}, which the source of powers did not list, so it counts as empty.`,
   mayOnlyConsent: (holding) =>
     `${holding} was judged as if it performed the act itself. If it only consents as a partner, add "onlyConsents: true" to its entry in this company's record.`,
 

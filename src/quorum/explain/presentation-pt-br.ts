@@ -150,6 +150,8 @@ export const presentationPtBr = {
 
   fewerSigners: (role: string, since: string, before: number, after: number) =>
     `Desde ${since} há menos pessoas no cargo de ${role}: a regra pedia ${before} assinaturas e agora pede ${after}.`,
+  omittedGroup: (group: string) =>
+    `Uma regra cita o grupo ${group}, que o sistema de poderes não informou e por isso conta como vazio.`,
   mayOnlyConsent: (holding: string) =>
     `${holding} foi avaliada como se ela mesma praticasse o ato. Se ela apenas anui como sócia, marque “Apenas anui” (onlyConsents: true) na sua linha, no cadastro desta empresa.`,
 

@@ -23,11 +23,25 @@ const notesSchema = z.object({
   mayConsent: z.array(z.string()),
 });
 
+const omittedGroupsSchema = z.array(z.string());
+
+/** Names each group that a rule in play needs, and that counts as empty because the source of powers omitted it. */
+const omittedGroupNotes = ({ input, rules, say }: Scene): string[] => {
+  const omitted =
+    input.context?.omittedGroups && omittedGroupsSchema.safeParse(input.context.omittedGroups).data;
+  if (!omitted) return [];
+
+  const needed = rules
+    .flatMap(({ alternatives = [] }) => alternatives)
+    .flatMap(({ requires = [] }) => requires.flatMap(({ groups }) => groups));
+  return omitted.filter((id) => needed.includes(id)).map((id) => say.omittedGroup(printable(id)));
+};
+
 /**
  * Returns two kinds of note for a decision's explanation. One says that a rule needs fewer signatures since somebody
  * left a role. The other suggests marking a holding company that cannot sign as a partner that only gives consent.
  */
-export const recordNotes = ({ input, output, rules, verdict, say, words, person }: Scene): string[] => {
+const mandateNotes = ({ input, output, rules, verdict, say, words, person }: Scene): string[] => {
   const notes = input.context?.recordNotes
     ? notesSchema.safeParse(input.context.recordNotes).data
     : undefined;
@@ -60,3 +74,6 @@ export const recordNotes = ({ input, output, rules, verdict, say, words, person 
 
   return [...new Set([...lowered, ...holdings])];
 };
+
+/** Returns the notes of a decision's explanation that come from the source of its powers. */
+export const recordNotes = (scene: Scene): string[] => [...omittedGroupNotes(scene), ...mandateNotes(scene)];

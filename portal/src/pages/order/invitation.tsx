@@ -12,8 +12,8 @@ import { CorrectAddress } from './correct-address.tsx';
 import styles from './people.module.css';
 
 /** Returns an order's invitations. The hook polls, because sending an invitation does not change the order's state. */
-export const useInvitations = ({ orderKey, presentation, remindable }: Order): Invitation[] => {
-  const when = presentation.signable && remindable;
+export const useInvitations = ({ orderKey, state, presentation, remindable }: Order): Invitation[] => {
+  const when = state === 'not_tracked' || (presentation.signable && remindable);
   const { data } = useApiQuery('GET /v1/orders/{orderKey}/invitations', {
     path: { orderKey },
     when,
@@ -37,6 +37,8 @@ export const InvitationLine = ({ order, party, person, invitation }: Props) => {
 
   const { status, address, sentAt } = invitation;
   const { tone, word } = invitationStates[status];
+  // Nobody checks the powers again after an untracked order's decision, so its invitations are not sent again.
+  const mayResend = order.state !== 'not_tracked';
   const lacksAddress = status === 'no_address' && resend.problem?.type === 'conflict';
   const refusal = lacksAddress
     ? 'O cadastro continua sem e-mail'
@@ -49,7 +51,7 @@ export const InvitationLine = ({ order, party, person, invitation }: Props) => {
       </StateWord>
       {address && <span className="soft">{address}</span>}
       <div className="actions">
-        {may('mandates:write') && (
+        {mayResend && may('mandates:write') && (
           <Button
             variant="subtle"
             size="compact-sm"
@@ -59,7 +61,7 @@ export const InvitationLine = ({ order, party, person, invitation }: Props) => {
             Corrigir
           </Button>
         )}
-        {may('orders:write') && (
+        {mayResend && may('orders:write') && (
           <Button
             variant="subtle"
             size="compact-sm"

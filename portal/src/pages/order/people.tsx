@@ -63,7 +63,11 @@ export const Person = ({ order, party, person }: Props & { person: PresentedPers
 export const Signers = ({ order, party }: Props) => {
   const rank = ({ standing }: PresentedPerson): number => (standing === 'signs' ? 0 : 1);
   const people = party.presentation.people.toSorted((one, other) => rank(one) - rank(other));
-  const invitations = useInvitations(order).filter(({ person }) => isAwaited(order, person, party));
+  const invitations = useInvitations(order).filter(({ person }) =>
+    order.state === 'not_tracked'
+      ? people.some(({ id, standing }) => id === person && standing === 'signs')
+      : isAwaited(order, person, party),
+  );
 
   return (
     <ul className={styles.signers} aria-label={`Assinaturas por ${partyName(party)}`}>

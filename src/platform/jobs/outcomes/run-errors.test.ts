@@ -8,6 +8,10 @@ it.each([
     'Unrecognized keys: "bloqueioJudicial", "52998224725", "Ana Lima", "linha_2" (operation powers)',
     'Unrecognized keys: "bloqueioJudicial", "…", "…", "linha_2" (operation powers)',
   ],
+  [
+    '/role Invalid option: expected one of "DIRECTOR"|"ATTORNEY"; /rules/0/effect expected "permit" or "forbid"; bad "Ana"',
+    '/role Invalid option: expected one of "DIRECTOR"|"ATTORNEY"; /rules/0/effect expected "permit" or "forbid"; bad "…"',
+  ],
   ["Could not convert string 'Ana D'Ávila' to INT32\nLINE 1: Ana", 'Could not convert string "…" to INT32'],
   ['line 4: expected a date, found "Ana Lima"', 'line 4: expected a date, found …'],
   ['expected long, found Ana Lima', 'expected long, found …'],

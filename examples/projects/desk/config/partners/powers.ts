@@ -43,11 +43,7 @@ export default definePartnerAdapter(
     }
 
     const { razaoSocial, representantes, agrupamentos } = schema.parse(json);
-    // Every group that a rule names must be listed, even if it has no members.
-    const groups = new Set([
-      ...representantes.map(({ grupo }) => grupo),
-      ...agrupamentos.flatMap(({ exige }) => Object.keys(exige)),
-    ]);
+    const groups = new Set(representantes.map(({ grupo }) => grupo));
 
     return {
       name: razaoSocial,
