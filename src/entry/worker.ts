@@ -22,6 +22,7 @@ import { bankNameOf } from '../platform/settings/documents.ts';
 import { openDecisions } from '../quorum/quorum.ts';
 import { setRegionActiveMetric } from '../recovery/recovery.ts';
 import { workOnReports } from '../reports/jobs.ts';
+import { openPdfChecker } from '../signed-pdf/signed-pdf.ts';
 import { allWork, runKinds, runRetries } from './queues.ts';
 import type { Parts } from './services.ts';
 import { type JobDeps, openJobDeps, prepareWorker } from './worker/data-jobs.ts';
@@ -68,6 +69,7 @@ const workOnDeskJobs = async (
     retention: config.ORDER_RETENTION,
     bankName: bankNameOf(config),
     decisions,
+    checkPdf: openPdfChecker(config, clock),
     concurrency: config.WORKER_CONCURRENCY,
     reached,
   };

@@ -19,6 +19,12 @@ import {
 } from './housekeeping.ts';
 import { notificationQueue } from './lifecycle/notification-queue.ts';
 import { watchOrders } from './order-metrics.ts';
+import {
+  type RevocationDeps,
+  retryRevocationChecks,
+  revocationCron,
+  revocationQueue,
+} from './signed-document/revocation-retry.ts';
 import { runNotificationJob } from './signing/notify.ts';
 
 /** All queues of the orders module. Every process that enqueues or consumes their jobs declares them. */
@@ -27,6 +33,7 @@ export const orderQueues: readonly Queue<object>[] = [
   largeAssemblyQueue,
   notificationQueue,
   arrivalsQueue,
+  revocationQueue,
   deliveryQueue,
   housekeepingQueue,
   retentionQueue,
@@ -37,6 +44,7 @@ export type OrderWorkDeps = Omit<AssemblyDeps, 'jobs'> &
     DeliveryDeps,
     'db'
   > &
+  Omit<RevocationDeps, 'jobs'> &
   Omit<HousekeepingDeps, 'jobs'> & {
     jobs: Jobs;
     metrics: Metrics;
@@ -58,6 +66,7 @@ export const workOnOrders = async (deps: OrderWorkDeps): Promise<{ close: () => 
   );
   await jobs.work(notificationQueue, 16, (job, context) => runNotificationJob(deps, job, context));
   await jobs.work(arrivalsQueue, 1, (_, context) => pollArrivals(deps, context));
+  await jobs.work(revocationQueue, 1, (_, context) => retryRevocationChecks(deps, context));
   await jobs.work(deliveryQueue, 16, (job, context) => deliver(deps, job, context));
   await jobs.work(housekeepingQueue, 1, async () => {
     await runHousekeeping(deps);
@@ -66,6 +75,7 @@ export const workOnOrders = async (deps: OrderWorkDeps): Promise<{ close: () => 
     await removeExpired(deps);
   });
   await jobs.schedule({ queue: arrivalsQueue, cron: arrivalsCron });
+  await jobs.schedule({ queue: revocationQueue, cron: revocationCron });
   await jobs.schedule({ queue: housekeepingQueue, cron: housekeepingCron });
   await jobs.schedule({ queue: retentionQueue, cron: retentionCron });
   return watchChanges(deps);

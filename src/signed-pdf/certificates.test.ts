@@ -67,7 +67,7 @@ describe('chains and algorithms', () => {
   const last = issue('Last CA', root, { ca: true, pathLength: 0 });
   const constraint = extension('2.5.29.30', sequence());
   it.for<[string, CheckCode, () => Buffer]>([
-    ['an embedded CA', 'valid', () => below(last)],
+    ['an embedded CA', 'valid', () => withCrls(below(last), [crlOf(last)])],
     [
       "gov.br's form",
       'valid',
@@ -156,9 +156,23 @@ describe('signing time', () => {
   ])(
     'trusted timestamps, not the claimed signing time, decide if a certificate was valid at signing: a signature with %s gives %s',
     async ([, code, pdf]) => {
-      expect((await check(pdf())).code).toBe(code);
+      const ofTheTime = [-21, -8].map((day) => crlOf(ca, { from: inDays(day), until: inDays(day + 2) }));
+      expect((await check(pdf(), withLists(crlOf(ca), ...ofTheTime))).code).toBe(code);
     },
   );
+
+  it("a list from after a certificate's expiry does not show that it was not revoked", async () => {
+    expect((await check(signed(expired, stamped(-20)))).code).toBe('revocation_unknown');
+  });
+
+  it("a signature is in doubt while its timestamp's authority may have been revoked", async () => {
+    const otherCa = issue('AC do Tempo', root, { ca: true });
+    const pdf = signed(helena, stamped(0, issue('Carimbo', otherCa, { purposes: [timeStamping] })));
+    const store = { ...trust, certificates: [...trust.certificates, otherCa.certificate] };
+
+    expect((await check(pdf, { trust: store })).code).toBe('revocation_unknown');
+    expect((await check(withCrls(pdf, [crlOf(otherCa)]), { trust: store })).code).toBe('valid');
+  });
 
   it('a trusted timestamp replaces the signing time that the signer claims', async () => {
     const [at, stamp] = [inDays(-30), inDays(-20)];
@@ -210,20 +224,16 @@ describe('revocation', () => {
       'a list of another partition',
       [crlOf(ca, { extensions: [extension('2.5.29.28', distributionPoint('http://ca.invalid/2'), true)] })],
     ],
-  ])(
-    'without a usable revocation list (%s), a signature is valid with a caveat, or indeterminate if revocation data is required',
-    async ([, crls]) => {
-      const [pdf, options] = [signed(helena), withLists(...crls)];
-      expect(await check(pdf, options)).toMatchObject({
-        status: 'valid',
-        caveats: [expect.stringContaining('"AC de Teste"')],
-      });
-      expect((await check(pdf, { ...options, requireRevocation: true })).code).toBe('revocation_unknown');
-      expect((await check(withCrls(pdf, [crlOf(ca)]), { ...options, requireRevocation: true })).code).toBe(
-        'valid',
-      );
-    },
-  );
+  ])('without a usable revocation list (%s), a signature is in doubt', async ([, crls]) => {
+    const [pdf, options] = [signed(helena), withLists(...crls)];
+    expect(await check(pdf, options)).toMatchObject({
+      status: 'indeterminate',
+      signatures: [
+        { doubts: [{ code: 'revocation_unknown', reason: expect.stringContaining('"AC de Teste"') }] },
+      ],
+    });
+    expect((await check(withCrls(pdf, [crlOf(ca)]), options)).code).toBe('valid');
+  });
 
   it('the revocation check finds the last of 100,000 CRL entries', async () => {
     const at = inDays(-3);

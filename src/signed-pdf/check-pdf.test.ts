@@ -3,7 +3,8 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
-import { afterAll, describe, expect, it } from 'vitest';
+import ipaddr from 'ipaddr.js';
+import { afterAll, describe, expect, it, vi } from 'vitest';
 import { ZipFile } from 'yazl';
 import { contractPdf, signPdf, withCrls } from '../../test/services/builders/signed-pdfs.ts';
 import {
@@ -85,8 +86,6 @@ describe('the trust store', () => {
       roots: 1,
       authorities: 1,
       unchained: 0,
-      withoutCrl: 0,
-      hasClearedChain: true,
     });
     expect(store.skipped).toHaveLength(skipped);
   });
@@ -97,7 +96,7 @@ describe('the trust store', () => {
   });
 });
 
-it('a CRL is fetched only if configured, within the allowed networks, and for a trusted certificate', async () => {
+it('a CRL is fetched only within the allowed networks, and for a trusted certificate', async () => {
   await using server = await openTimestampServer(tsa);
   const crlUrl = `${server.url}/ca.crl`;
   const helena = person('HELENA', '90000030163', { crlUrl });
@@ -110,13 +109,11 @@ it('a CRL is fetched only if configured, within the allowed networks, and for a 
     openPdfChecker(
       parseConfig({
         SIGNATURE_TRUST,
-        SIGNATURE_REVOCATION: 'required',
         LASTRO_CONNECTIONS: JSON.stringify({ signatures }),
       }),
     );
   const fetching = checker({ revocation: { allowedNetworks: ['127.0.0.1/32'] } });
   const pdf = signPdf(contractPdf(), helena);
-  expect((await checker({})(pdf)).code).toBe('revocation_unknown');
   expect((await checker({ revocation: { allowedNetworks: ['192.0.2.0/24'] } })(pdf)).code).toBe(
     'revocation_unknown',
   );
@@ -126,8 +123,10 @@ it('a CRL is fetched only if configured, within the allowed networks, and for a 
   const unknown = issue('AC Desconhecida', undefined, { ca: true });
   const foreign = signPdf(contractPdf(), issue('Stranger', unknown, { crlUrl }), { chain: [unknown] });
   expect((await fetching(foreign)).code).toBe('untrusted');
-  // Without a list of networks, only public addresses are reached, and this server's is not one.
-  expect((await checker({ revocation: {} })(pdf)).code).toBe('revocation_unknown');
+  // Without any setting, the download is attempted. Only public addresses are reached, and this server's is not one.
+  using addressCheck = vi.spyOn(ipaddr, 'process');
+  expect((await checker({})(pdf)).code).toBe('revocation_unknown');
+  expect(addressCheck).toHaveBeenCalledWith('127.0.0.1');
   expect(server.requests).toEqual([]);
   expect([(await fetching(pdf)).code, (await fetching(pdf)).code]).toEqual(['revoked', 'revoked']);
   const withOlderCrls = withCrls(pdf, [

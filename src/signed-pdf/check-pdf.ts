@@ -1,4 +1,5 @@
 import type { Config } from '../platform/config.ts';
+import { connectionsOf } from '../platform/connections/connections.ts';
 import { ExpectedError } from '../platform/errors.ts';
 import type { RunInThread } from '../platform/fair-threads.ts';
 import { Problem } from '../platform/http/problem.ts';
@@ -121,16 +122,18 @@ export const watchTrustStore = (path: string | undefined): (() => Promise<TrustS
   };
 };
 
-/** `checkPdf` with an installation's trust store and revocation settings. It loads nothing until the first check. */
+/**
+ * `checkPdf` with an installation's trust store. It downloads the missing CRLs of certificates that chain to that store,
+ * and loads nothing until the first check.
+ */
 export const openPdfChecker = (
-  config: Pick<Config, 'SIGNATURE_TRUST' | 'SIGNATURE_REVOCATION' | 'LASTRO_CONNECTIONS'>,
+  config: Pick<Config, 'SIGNATURE_TRUST' | 'LASTRO_CONNECTIONS'>,
   clock: () => Date = () => new Date(),
 ): PdfChecker => {
   const trustStore = watchTrustStore(config.SIGNATURE_TRUST);
-  const fetchCrls = openCrlFetcher(config);
-  const requireRevocation = config.SIGNATURE_REVOCATION === 'required';
+  const fetchCrls = openCrlFetcher(() => connectionsOf(config).signatures.revocation ?? {});
   return async (bytes, { original, caller } = {}) => {
-    const options = { original, caller, requireRevocation, now: clock() };
+    const options = { original, caller, now: clock() };
     const trust = await trustStore();
     let { check, wantedCrls } = await examine(bytes, { ...options, trust });
     const asked = new Set<string>();

@@ -56,11 +56,17 @@ export type Holder = {
   name: string | null;
 };
 
-/** Starts the caveat about a missing CRL. */
+/** Starts the doubt or caveat about a missing CRL. */
 export const revocationCaveat = 'Revocation was not checked';
 
 /** The causes of `indeterminate` that a person may be able to accept. */
-export const doubtCodes = ['weak_algorithm', 'expired', 'untrusted', 'covered'] as const;
+export const doubtCodes = [
+  'weak_algorithm',
+  'expired',
+  'untrusted',
+  'covered',
+  'revocation_unknown',
+] as const;
 
 /** Something that keeps an intact signature from being `valid`, and that a reviewer can accept. */
 export type Doubt = {
@@ -110,6 +116,10 @@ export type CheckedSignature = Outcome &
     ignored?: true | undefined;
   };
 
+/** Whether a signature is intact, but no revocation list says yet whether its certificates were revoked. */
+export const isRevocationUnknown = ({ doubts }: Pick<CheckedSignature, 'doubts'>): boolean =>
+  doubts?.some(({ code }) => code === 'revocation_unknown') ?? false;
+
 /**
  * Whether a PDF consists of a given unsigned contract plus only signatures and validation data. The result is
  * `differs` if the signing tool rewrote the contract. It is `unknown` if the file cannot be read, a
@@ -149,8 +159,6 @@ export type CheckOptions = {
   /** The trusted certificates and CRLs. Without them, no signature can be `valid`. */
   readonly trust: TrustStore | undefined;
   readonly now: Date;
-  /** Makes missing revocation data `indeterminate` instead of a caveat. */
-  readonly requireRevocation?: boolean | undefined;
   /** The unsigned contract: its SHA-256 in hexadecimal, and its length in bytes. */
   readonly original?: { readonly sha256: string; readonly length: number } | undefined;
 };

@@ -1,5 +1,3 @@
-import type { Config } from '../platform/config.ts';
-import { connectionsOf } from '../platform/connections/connections.ts';
 import type { RevocationConnection } from '../platform/connections/definition.ts';
 
 const limits = { addresses: 16, bytes: 32 * 1_048_576, timeoutMs: 10_000, cached: 32 };
@@ -29,11 +27,11 @@ const download = async (connection: RevocationConnection, url: string): Promise<
 };
 
 /**
- * Downloads CRLs through the connection `signatures.revocation`; without it, nothing is requested. Redirects are not
- * followed. The results are not verified yet, and failed downloads are left out.
+ * Downloads CRLs through a connection; without one, nothing is requested. Redirects are not followed. The results are
+ * not verified yet, and failed downloads are left out.
  */
 export const openCrlFetcher = (
-  config: Partial<Pick<Config, 'LASTRO_CONNECTIONS'>>,
+  connectionOf: () => RevocationConnection | undefined,
 ): ((addresses: readonly string[]) => Promise<Uint8Array[]>) => {
   const cache = new Map<string, { crls: Promise<Uint8Array[]>; until: number }>();
   const cached = async (connection: RevocationConnection, url: string): Promise<Uint8Array[]> => {
@@ -47,7 +45,7 @@ export const openCrlFetcher = (
     return entry.crls;
   };
   return async (addresses) => {
-    const { revocation } = connectionsOf(config).signatures;
+    const revocation = connectionOf();
     if (!revocation) return [];
     const urls = [...new Set(addresses)]
       .filter((url) => /^https?:\/\//i.test(url))

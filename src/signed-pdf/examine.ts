@@ -57,7 +57,7 @@ const dssOf = ({ catalog, get, list }: Revision, key: string): Uint8Array[] =>
 const validationOf = (
   revision: Revision | undefined,
   entries: readonly Pick<Entry, 'opened'>[],
-  { trust, now, requireRevocation = false }: CheckOptions,
+  { trust, now }: CheckOptions,
 ): Validation => {
   const stored = parseStore(trust?.certificates ?? []);
   const inDss = (key: string): Uint8Array[] => (revision ? dssOf(revision, key) : []);
@@ -77,7 +77,6 @@ const validationOf = (
     crls: [...readable(trust?.crls ?? [], readCrl), ...embeddedCrls],
     embeddedCrls: new Set(embeddedCrls),
     now,
-    requireRevocation,
     wantedCrls: new Set(),
   };
 };
@@ -117,7 +116,7 @@ const checkEntries = (entries: readonly Entry[], updates: readonly Update[], val
     }
     const trusted = attempt('It', () => trustTimestamp(timestamp, archived?.at, validation));
     if (trusted instanceof Refusal) caveats.push(`A document timestamp was ignored. ${trusted.message}`);
-    else proofs.push({ at: timestamp.info.genTime, caveats: trusted, end: field.end });
+    else proofs.push({ at: timestamp.info.genTime, doubts: trusted, end: field.end });
   }
   return { signatures, signers, caveats, broken };
 };

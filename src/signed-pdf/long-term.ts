@@ -3,6 +3,7 @@ import { PDF, PdfArray, PdfDict, PdfStream } from '@libpdf/core';
 import { Integer, OctetString } from 'asn1js';
 import * as pkijs from 'pkijs';
 import type { Config } from '../platform/config.ts';
+import { connectionsOf } from '../platform/connections/connections.ts';
 import type { HttpConnection } from '../platform/connections/definition.ts';
 import { openHttpClient } from '../platform/connections/http-client.ts';
 import { watchTrustStore } from './check-pdf.ts';
@@ -103,7 +104,8 @@ export const openValidationData = (
   config: Partial<Pick<Config, 'SIGNATURE_TRUST' | 'LASTRO_CONNECTIONS'>>,
 ): ((own: readonly Buffer[], token: Buffer) => Promise<ValidationData>) => {
   const trustStore = watchTrustStore(config.SIGNATURE_TRUST);
-  const fetchCrls = openCrlFetcher(config);
+  // These certificates need not chain to the trust store, so their addresses are called only if the operator says so.
+  const fetchCrls = openCrlFetcher(() => connectionsOf(config).signatures.revocation);
   const parsed = new WeakMap<object, Certificate[]>();
   return async (own, token) => {
     const [trust, cms, now] = [await trustStore(), readCms(token), new Date()];

@@ -110,10 +110,10 @@ const checkUsage = (signer: Certificate): void => {
 };
 
 /**
- * The time by which a signature is proven to have existed, according to a timestamp, with any warnings from
+ * The time by which a signature is proven to have existed, according to a timestamp, with any doubts from
  * validating that timestamp.
  */
-export type Proof = { readonly at: Date; readonly caveats: readonly string[] };
+export type Proof = { readonly at: Date; readonly doubts: readonly Doubt[] };
 
 export const earliest = (proofs: readonly (Proof | undefined)[]): Proof | undefined =>
   proofs.filter((proof) => proof !== undefined).sort((one, other) => +one.at - +other.at)[0];
@@ -125,7 +125,7 @@ const ignorable: readonly CheckCode[] = ['untrusted', 'expired', 'weak_algorithm
 const checkTimestamps = (
   { cms, tokens }: Opened,
   { archived, validation }: Surroundings,
-): { at: Date | undefined; caveats: string[] } => {
+): Findings & { at: Date | undefined } => {
   const broken = ({ message }: Refusal) =>
     new Refusal('bad_timestamp', `The signature's timestamp cannot be relied on. ${message}`);
   const proofs = [archived];
@@ -136,14 +136,14 @@ const checkTimestamps = (
     if (timestamp instanceof Refusal) throw broken(timestamp);
 
     const trusted = attempt('It', () => trustTimestamp(timestamp, archived?.at, validation));
-    if (!(trusted instanceof Refusal)) proofs.push({ at: timestamp.info.genTime, caveats: trusted });
+    if (!(trusted instanceof Refusal)) proofs.push({ at: timestamp.info.genTime, doubts: trusted });
     else if (ignorable.includes(trusted.code))
       ignored.push(`A signature's timestamp was ignored. ${trusted.message}`);
     else throw broken(trusted);
   }
 
   const proof = earliest(proofs);
-  return { at: proof?.at, caveats: [...(proof?.caveats ?? []), ...ignored] };
+  return { at: proof?.at, caveats: ignored, doubts: [...(proof?.doubts ?? [])] };
 };
 
 const instant = (date: Date): string => date.toISOString().replace('.000Z', 'Z');
@@ -209,7 +209,9 @@ export const checkSignature = (
     const later = laterChanges?.() ?? { caveats: [], doubts: [] };
 
     facts.caveats = [...new Set([...chain.caveats, ...time.caveats, ...later.caveats])];
-    const doubts = new Map([...weaknesses, ...chain.doubts, ...later.doubts].map((one) => [one.reason, one]));
+    const doubts = new Map(
+      [...weaknesses, ...chain.doubts, ...time.doubts, ...later.doubts].map((one) => [one.reason, one]),
+    );
     if (doubts.size > 0) facts.doubts = [...doubts.values()];
   });
 

@@ -8,6 +8,7 @@ export {
   type CheckCode,
   type CheckedSignature,
   doubtCodes,
+  isRevocationUnknown,
   type PdfCheck,
   pdfLimits,
   revocationCaveat,
@@ -55,5 +56,5 @@ export const checkIssuedPdf = lazy(async () => (await import('./issued-pdf.ts'))
 /** Reads the certificates and CRLs of a file or folder. */
 export const readTrustStore = lazy(async () => (await import('./pki/trust-store.ts')).readTrustStore);
 
-/** Counts a trust store's authorities, and those that lack a chain or a CRL. */
+/** Counts a trust store's authorities, and those that lack a chain. */
 export const trustSummaryOf = lazy(async () => (await import('./pki/trust-summary.ts')).summaryOf);

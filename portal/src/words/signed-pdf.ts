@@ -67,6 +67,8 @@ export const signatureDoubtWords = ({
     expired: `O certificado venceu. Valia na data declarada${claimed ? `, ${day(claimed)}` : ''}, mas nenhum carimbo do tempo a prova.`,
     untrusted: `A identidade não foi verificada: “${certificate?.issuer ?? 'sem nome'}” não é uma autoridade reconhecida.`,
     covered: `O carimbo de uma assinatura posterior pode encobrir algo${where}.`,
+    revocation_unknown:
+      'Não se sabe se o certificado foi revogado: a lista da autoridade não pôde ser obtida.',
   };
   return [...new Set(doubts.map(({ code }) => sentences[code]))];
 };
@@ -97,6 +99,16 @@ export const standingWords = (
     return { tone: 'good', label: 'Conta', text: `${sound}, de quem tinha poderes.` };
   if (standing === 'awaits_confirmation')
     return { tone: 'warn', label: 'Pendente', text: `${sound}. Ainda não conta.` };
+  if (standing === 'unconfirmed' && doubts?.some((doubt) => doubt.code === 'revocation_unknown')) {
+    const text = 'Assinatura íntegra, mas ainda não se sabe se o certificado foi revogado.';
+    return isClosed
+      ? { tone: 'off', label: 'Não conta', text }
+      : {
+          tone: 'warn',
+          label: 'Pendente',
+          text: `${text} O Lastro tenta de novo sozinho; depois de um dia, um revisor decide.`,
+        };
+  }
   if (standing === 'unconfirmed')
     return { tone: 'warn', label: 'Pendente', text: `${sound}, mas ${exclusions.unconfirmed}.` };
   const isEarly = standing === 'before_order' && isReviewable && !isClosed;

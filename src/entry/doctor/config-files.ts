@@ -125,7 +125,7 @@ const fileChecks: Record<FolderSetting, FileCheck> = {
   LASTRO_STATE_HOLIDAYS: checkHolidays,
   BANK_LOGO: checkLogo,
   DOCUMENT_CERTIFICATE: (_, config) => checkDocumentCertificate(config),
-  SIGNATURE_TRUST: (path, config) => checkTrustStore(config, path),
+  SIGNATURE_TRUST: (path) => checkTrustStore(path),
   CERTIFICATE_KEYS: loads((path) => loadSigningKeys({ path })),
   NODE_EXTRA_CA_CERTS: checkAuthorities,
 };

@@ -26,31 +26,22 @@ const certificates = (...all: Identity[]) => all.map((one) => pem('CERTIFICATE',
 const crl = (by: Identity, ...revoked: Identity[]) =>
   pem('X509 CRL', crlOf(by, { revoked: revoked.map((identity) => ({ identity, at: inDays(-2) })) }));
 const chain = certificates(root, ca);
-const required = { SIGNATURE_REVOCATION: 'required' };
 
 const configWith = async (store: string, env: object) => {
   await writeFile(join(trust, 'store.pem'), store);
   return parseConfig({ LASTRO_HOME: folder, SIGNATURE_TRUST: trust, ...env });
 };
 
-it.for<[string, Finding['status'], string, object]>([
-  ['a chain and its CRLs', 'ok', trustPem, required],
-  ['no CRLs', 'warn', chain, {}],
-  ['an unreadable entry', 'warn', `${trustPem}${pem('CERTIFICATE', Buffer.from('x'))}`, {}],
-  ['no root', 'fail', certificates(ca), {}],
-  ["only a server's self-signed certificate", 'fail', certificates(issue('localhost', undefined)), {}],
-  ["only the root's CRL, if CRLs are required", 'fail', chain + crl(root), required],
-  ["only the CA's CRL, if CRLs are required", 'fail', chain + crl(ca), required],
-  [
-    'one CA of two without a CRL',
-    'warn',
-    trustPem + certificates(issue('AC 2', root, { ca: true })),
-    required,
-  ],
+it.for<[string, Finding['status'], string]>([
+  ['a chain and its CRLs', 'ok', trustPem],
+  ['no CRLs, which are downloaded', 'ok', chain],
+  ['an unreadable entry', 'warn', `${trustPem}${pem('CERTIFICATE', Buffer.from('x'))}`],
+  ['no root', 'fail', certificates(ca)],
+  ["only a server's self-signed certificate", 'fail', certificates(issue('localhost', undefined))],
 ])(
   'doctor rates a PDF signature trust store with %s as %s, whether it is set by SIGNATURE_TRUST or in the configuration folder',
-  async ([, status, store, env]) => {
-    const config = await configWith(store, env);
+  async ([, status, store]) => {
+    const config = await configWith(store, {});
     const finding = await signatureChecks(config)['signature trust']?.();
     expect(finding?.status).toBe(status);
     const inFolder = await configFileChecks(
@@ -73,7 +64,7 @@ it('the timestamp authority check passes only if a timestamped PDF could be issu
   const own = { DOCUMENT_CERTIFICATE: pkcs12Of(bank) };
   expect(await statusWith(trustPem, own)).toBe('ok');
   expect(await statusWith(chain)).toBe('warn');
-  expect(await statusWith(chain, required)).toBe('fail');
+  expect(await statusWith(chain, { SIGNATURE_REVOCATION: 'required' })).toBe('fail');
   expect(await statusWith(trustPem + crl(ca, tsa))).toBe('fail');
   expect(await statusWith(trustPem + crl(ca, bank), own)).toBe('fail');
   server.fault = 'down';

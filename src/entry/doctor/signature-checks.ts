@@ -25,32 +25,26 @@ const connectionsFor = (config: Config): Partial<ReturnType<typeof connectionsOf
 };
 
 /** Reads SIGNATURE_TRUST, without opening a connection. @throws ExpectedError if it has no certificate */
-export const checkTrustStore = async (config: Config, path: string, now = new Date()): Promise<Finding> => {
+export const checkTrustStore = async (path: string, now = new Date()): Promise<Finding> => {
   const store = await readTrustStore(path);
-  const { roots, authorities, unchained, withoutCrl, hasClearedChain } = await trustSummaryOf(store, now);
+  const { roots, authorities, unchained } = await trustSummaryOf(store, now);
   if (roots === 0)
     return fail(
       'no current self-signed CA certificate, so no new signature is valid',
       `Add the roots to SIGNATURE_TRUST. ${docs}`,
     );
-  const fetches = connectionsFor(config).revocation !== undefined;
-  const lacksCrls = withoutCrl > 0 && !fetches;
   const [skipped] = store.skipped;
   const problems = [
     ...(skipped ? [`${store.skipped.length} skipped, such as ${skipped.name} (${skipped.reason})`] : []),
     ...(unchained > 0 ? [`${unchained} without a chain to a root`] : []),
-    ...(lacksCrls ? [`${withoutCrl} without a current CRL`] : []),
   ];
   const found = [
     `${plainCount(roots, 'root')}, ${plainCount(authorities, 'other CA')}, ${plainCount(store.crls.length, 'CRL')}`,
     ...problems,
   ].join('; ');
-  if (problems.length === 0) return ok(found);
-  const nothingPasses = lacksCrls && !hasClearedChain && config.SIGNATURE_REVOCATION === 'required';
-  return (nothingPasses ? fail : warn)(
-    found,
-    `${lacksCrls ? 'Add current CRLs to SIGNATURE_TRUST, or let Lastro fetch them: put `signatures: { revocation: {} }` in the connections file.' : 'Signatures under these entries are indeterminate.'} ${docs}`,
-  );
+  return problems.length === 0
+    ? ok(found)
+    : warn(found, `Signatures under these entries are indeterminate. ${docs}`);
 };
 
 /**
@@ -78,7 +72,7 @@ const checkTimestamps = async (config: Config): Promise<Finding> => {
 export const signatureChecks = (config: Config, now = new Date()): Checks => {
   const { SIGNATURE_TRUST: path } = config;
   return {
-    ...(path !== undefined && { 'signature trust': () => checkTrustStore(config, path, now) }),
+    ...(path !== undefined && { 'signature trust': () => checkTrustStore(path, now) }),
     ...(connectionsFor(config).timestamps && { timestamps: () => checkTimestamps(config) }),
   };
 };

@@ -5,6 +5,7 @@ import { ExpectedError } from '../../platform/errors.ts';
 import {
   type CheckedSignature,
   hierarchyOf,
+  isRevocationUnknown,
   openPdfChecker,
   type PdfCheck,
 } from '../../signed-pdf/signed-pdf.ts';
@@ -77,6 +78,10 @@ const adviceOn = ({ status, signatures }: PdfCheck, authority: Authority | undef
   if (status === 'valid') return [];
 
   const open = signatures.filter((one) => one.status !== 'valid' && !one.ignored);
+  if (open.some(isRevocationUnknown) && open.every(({ doubts }) => doubts))
+    return [
+      'A certificate may have been revoked, and its CRL could not be downloaded. Try again later, or add the CRL to SIGNATURE_TRUST.',
+    ];
   if (open.length > 0 && open.every(({ doubts }) => doubts))
     return [
       'The file is intact. Before relying on it, send it to its order, where a reviewer can accept signatures of the last five years.',

@@ -19,6 +19,7 @@ const doubtWords: Record<Doubt['code'] | 'rewritten' | 'before_order', string> =
   expired: 'certificado vencido depois da data declarada',
   untrusted: 'autoridade não reconhecida, sem verificação da identidade',
   covered: 'carimbo sobre o conteúdo',
+  revocation_unknown: 'revogação do certificado não verificada',
 };
 
 const writeAcceptances = (sheet: Sheet, { timeline }: OrderView): void => {

@@ -17,7 +17,11 @@ const newContract = (company = 'alone') => orderOf(company, { contractId: random
 
 const post = (body: object, options = {}) => desk.call('POST', '/v1/orders', { ...options, body });
 
-const keyOf = async (body: object, options = {}) => (await desk.place(body, options)).orderKey;
+const keyOf = async (body: object, options = {}) => {
+  const answer = await post(body, options);
+  expect(answer.status, answer.text).toBe(201);
+  return answer.body.orderKey;
+};
 
 describe('a request that is repeated without an idempotency key', () => {
   it('gets the first response, and the signer is invited once', async () => {

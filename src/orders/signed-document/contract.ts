@@ -13,7 +13,7 @@ import { readSigning } from '../store/signing.ts';
 import { recordEvent } from '../store/timeline.ts';
 import type { OrderView } from '../view/view.ts';
 import { isSound, showsTampering } from './standings.ts';
-import { readContract, readVerdicts } from './store.ts';
+import { type ContractEvent, readContract, readVerdicts } from './store.ts';
 
 /** Reads the file of an order's contract, if it was uploaded. */
 export const readContractFile = async (
@@ -69,7 +69,7 @@ const assertUnsigned = async (tx: Tx, order: SigningRow): Promise<void> => {
  * Whether a signature predates the upload that set the order's contract. If so, the contract may have been
  * chosen to match it.
  */
-export const predatesNaming = ({ signatures }: PdfVerdict, timeline: OrderView['timeline']): boolean => {
+export const predatesNaming = ({ signatures }: PdfVerdict, timeline: readonly ContractEvent[]): boolean => {
   const naming = timeline.find(({ type, detail }) => type === 'contract_attached' && detail.named === true);
   if (!naming) return false;
   const since = Date.parse(naming.at) - clockSkewMs;

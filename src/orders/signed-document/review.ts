@@ -20,6 +20,7 @@ import type { AcceptanceRequest } from './schema.ts';
 import { periodOf, readSignable, reportStored, type SignedDocumentDeps } from './signed-document.ts';
 import {
   awaitedStepOf,
+  awaitsCrl,
   belongsToOrder,
   earlyDayOf,
   isSound,
@@ -127,6 +128,11 @@ const chosenOf = (
       });
     if (!isSound(signature))
       throw conflict('not_acceptable', `No review can accept signature ${index + 1}. ${signature.reason}`);
+    if (awaitsCrl(signature, verdict))
+      throw conflict(
+        'not_acceptable',
+        `Lastro is still trying to download the revocation list for signature ${index + 1}. A reviewer can accept it a day after the file was received.`,
+      );
   }
 
   const indexes = reviewableOf(verdict, period).filter((index) => asked?.includes(index) ?? true);

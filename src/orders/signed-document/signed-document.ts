@@ -40,6 +40,7 @@ import {
   readSenders,
   readVerdict,
   readVerdicts,
+  type StoredVerdict,
   writeVerdict,
 } from './store.ts';
 
@@ -83,6 +84,17 @@ export const reportStored = async (
     return { document: signer.cpf as string, paper: sha256, ...when };
   });
   return signatures.length > 0 && recordSignatures(deps, tx, order, { signatures }, actor);
+};
+
+/** Whether the signatures of a file that is the order's contract count without a person's confirmation. */
+export const needsNoConfirmation = async (
+  tx: Tx,
+  order: SigningRow,
+  verdict: Pick<StoredVerdict, 'check' | 'accepted' | 'receivedAt'>,
+): Promise<boolean> => {
+  // Anyone can add a signature that is not valid, and its stamp can show anything.
+  const isMarked = verdict.check.signatures.some((one) => one.visible && !isReliable(one, verdict.accepted));
+  return !isMarked && !(await mayBeReused(tx, order.orderKey, reportableOf(verdict, order)));
 };
 
 /** Whether a new check has more valid signatures than the stored one, or as many and more that can be accepted. */
@@ -202,13 +214,8 @@ export const receiveSignedDocument = async (
     const before = verdicts.find((one) => one.sha256 === sha256);
     if (!before || isBetter(check, before.check)) {
       const accepted = verdicts[0]?.accepted ?? [];
-      const reportable = reportableOf(
-        { check, accepted, receivedAt: before?.receivedAt ?? receivedAt },
-        order,
-      );
-      // Anyone can add a signature that is not valid, and its stamp can show anything.
-      const isMarked = check.signatures.some((one) => one.visible && !isReliable(one, accepted));
-      const matches = isContract && !isMarked && !(await mayBeReused(tx, orderKey, reportable));
+      const received = { check, accepted, receivedAt: before?.receivedAt ?? receivedAt };
+      const matches = isContract && (await needsNoConfirmation(tx, order, received));
       await writeVerdict(tx, orderKey, { sha256, receivedAt, check, matches, isRewritten });
       const event = { type: 'document_received', action: 'order.document', at };
       await recordEvent(tx, order, { ...event, detail: { sha256, status: check.status }, ...actor });

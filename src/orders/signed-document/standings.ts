@@ -1,6 +1,6 @@
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { startOfDay } from '../../shared/local-days.ts';
-import type { CheckedSignature } from '../../signed-pdf/contract.ts';
+import { type CheckedSignature, isRevocationUnknown } from '../../signed-pdf/contract.ts';
 import { exclusionOf, type Signer } from '../authority/authority.ts';
 import type { Signing } from '../presentation/signing-schema.ts';
 import { problemOfDay } from '../signing/paper-days.ts';
@@ -29,6 +29,10 @@ export const isReliable = (signature: CheckedSignature, accepted: StoredVerdict[
   );
   return doubts.every(({ reason }) => settled.includes(reason));
 };
+
+/** Whether a signature waits for a revocation list. After a day, it waits for a reviewer too. */
+export const awaitsCrl = (signature: CheckedSignature, { isRecent, accepted }: StoredVerdict): boolean =>
+  isRecent && isRevocationUnknown(signature) && !isReliable(signature, accepted);
 
 /** The period in which an order can be signed. */
 export type SigningPeriod = { createdAt: Date; deadline: Date | null };
@@ -105,7 +109,8 @@ export const reviewableOf = (verdict: StoredVerdict, period: SigningPeriod): num
   if (rejection || check.signatures.some(showsTampering)) return [];
 
   return check.signatures.flatMap((one, index) => {
-    if (!isSound(one) || one.ignored || untimelinessOf(one, receivedAt, period)) return [];
+    if (!isSound(one) || one.ignored || awaitsCrl(one, verdict) || untimelinessOf(one, receivedAt, period))
+      return [];
     return !isReliable(one, accepted) || omissionIn(verdict, one, period) === 'before_order' ? [index] : [];
   });
 };
@@ -137,6 +142,7 @@ export const standingsOf = (
 ): SignedDocument['standings'] =>
   verdict.check.signatures.map((signer) => {
     const omission = omissionIn(verdict, signer, period);
+    if (omission === 'not_valid' && awaitsCrl(signer, verdict)) return 'unconfirmed';
     if (omission) return omission;
     if (!belongsToOrder(verdict)) return verdict.rejection ? 'rejected' : 'awaits_confirmation';
     const at = recordedTimeOf(signer, verdict.receivedAt, period);

@@ -32,6 +32,8 @@ export type StoredVerdict = {
    */
   confirmedBy: string | null;
   isRewritten: boolean;
+  /** True for a day after the file was received, in which a missing revocation list is awaited instead of reviewed. */
+  isRecent: boolean;
   acceptances: Acceptance[];
   rejection: Review | null;
   /** The signatures accepted in any of the order's files, since a later file repeats the earlier signatures. */
@@ -47,6 +49,7 @@ export const readVerdictsByOrder = async (
     `SELECT envelope_id AS "orderKey",
        hash_sha256 AS sha256, recebido_em AS "receivedAt", verificacao AS check, confere AS matches,
        coalesce(u.nome, confirmado_por) AS "confirmedBy", reescrito AS "isRewritten",
+       recebido_em > now() - interval '1 day' AS "isRecent",
        to_json(ARRAY(SELECT a || jsonb_build_object('by', coalesce(r.nome, a->>'by'))
          FROM jsonb_array_elements(aceites) a LEFT JOIN usuarios_portal r ON r.usuario_id = a->>'by'
          ORDER BY a->>'at')) AS acceptances,
@@ -92,7 +95,7 @@ export const writeVerdict = async (
     check,
     matches,
     isRewritten,
-  }: Omit<StoredVerdict, 'confirmedBy' | 'acceptances' | 'rejection' | 'accepted'>,
+  }: Omit<StoredVerdict, 'confirmedBy' | 'isRecent' | 'acceptances' | 'rejection' | 'accepted'>,
 ): Promise<void> => {
   await tx.query(
     `INSERT INTO documentos_assinados (envelope_id, hash_sha256, recebido_em, verificacao, confere, reescrito)
@@ -143,6 +146,29 @@ export const writeRejection = async (
     sha256,
     JSON.stringify(rejection),
   ]);
+};
+
+/** Returns the files of open orders that have a signature of unknown revocation status, newest first. */
+export const readFilesAwaitingCrls = async (db: Db): Promise<{ orderKey: string; sha256: string }[]> => {
+  const { rows } = await db.query<{ orderKey: string; sha256: string }>(
+    `SELECT envelope_id AS "orderKey", d.hash_sha256 AS sha256
+     FROM documentos_assinados d JOIN order_states e USING (envelope_id)
+     WHERE d.verificacao->'signatures' @> '[{"doubts": [{"code": "revocation_unknown"}]}]' AND d.recusa IS NULL AND e.is_open
+     ORDER BY d.recebido_em DESC`,
+  );
+  return rows;
+};
+
+/** An entry of an order's timeline. */
+export type ContractEvent = { type: string; at: string; detail: Record<string, unknown> };
+
+export const readContractEvents = async (db: Db, orderKey: string): Promise<ContractEvent[]> => {
+  const { rows } = await db.query<ContractEvent>(
+    `SELECT tipo_evento AS type, to_json(data_evento) AS at, detalhe AS detail FROM eventos_envelope
+     WHERE envelope_id = $1 AND tipo_evento = 'contract_attached' ORDER BY sequencia`,
+    [orderKey],
+  );
+  return rows;
 };
 
 type Contract = { sha256: string; length: number };

@@ -36,7 +36,7 @@ export const documentsTopic = {
     },
     SIGNATURE_REVOCATION: {
       about:
-        'If a certificate in a signed PDF has no current CRL: `optional` states a caveat, `required` makes the signature indeterminate.',
+        'If a timestamped PDF that Lastro issues lacks a certificate or a current CRL: `optional` issues it without them, `required` answers 503.',
       schema: z.enum(['optional', 'required']).default('optional'),
     },
   },

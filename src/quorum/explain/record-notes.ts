@@ -27,10 +27,9 @@ const omittedGroupsSchema = z.array(z.string());
 
 /** Names each group that a rule in play needs, and that counts as empty because the source of powers omitted it. */
 const omittedGroupNotes = ({ input, rules, say }: Scene): string[] => {
-  const omitted =
-    input.context?.omittedGroups && omittedGroupsSchema.safeParse(input.context.omittedGroups).data;
-  if (!omitted) return [];
+  if (!input.context?.omittedGroups) return [];
 
+  const omitted = omittedGroupsSchema.safeParse(input.context.omittedGroups).data ?? [];
   const needed = rules
     .flatMap(({ alternatives = [] }) => alternatives)
     .flatMap(({ requires = [] }) => requires.flatMap(({ groups }) => groups));

@@ -25,7 +25,6 @@ export type Validation = {
   /** The subset of `crls` that is embedded in the PDF. */
   readonly embeddedCrls: ReadonlySet<Crl>;
   readonly now: Date;
-  readonly requireRevocation: boolean;
   /** Collects the URLs of missing CRLs. Only certificates that chain to an anchor contribute. */
   readonly wantedCrls: Set<string>;
 };
@@ -146,12 +145,12 @@ const checkChain = (chain: readonly Certificate[], time: SigningTime, validation
     if (!evidence || (validation.embeddedCrls.has(evidence) && evidence.thisUpdate < at))
       for (const address of crlAddressesOf(certificate)) validation.wantedCrls.add(address);
     if (evidence) continue;
-    caveats.push(
-      `${revocationCaveat}: there is no current CRL of "${commonName(issuer.fields.subject) ?? 'the issuer'}".`,
-    );
+
+    const reason = `${revocationCaveat}: there is no current CRL of "${commonName(issuer.fields.subject) ?? 'the issuer'}".`;
+    // A CRL need not list an expired certificate, so waiting for one would settle nothing. Its expiry is a doubt already.
+    if (at <= certificate.notAfter) doubts.push({ code: 'revocation_unknown', reason });
+    else caveats.push(reason);
   }
-  if (validation.requireRevocation && caveats.length > 0)
-    throw new Refusal('revocation_unknown', `${caveats.join(' ')} Add it to SIGNATURE_TRUST.`);
   return { caveats, doubts };
 };
 
@@ -202,11 +201,8 @@ const checkUnchained = (leaf: Certificate, time: SigningTime, validation: Valida
     );
 
   // Anyone can write a CRL address into such a certificate, so none is collected.
-  const { doubts } = checkChain(chain, time, {
-    ...validation,
-    requireRevocation: false,
-    wantedCrls: new Set(),
-  });
+  const findings = checkChain(chain, time, { ...validation, wantedCrls: new Set() });
+  const doubts = findings.doubts.filter(({ code }) => code !== 'revocation_unknown');
   const issuers = [...new Set([leaf, ...chain.slice(-1)].map(issuerOf))].join('", under "');
   const reason = `The certificate's issuer, "${issuers}", does not chain to a root in SIGNATURE_TRUST, so the holder's identity was not verified.`;
   return { caveats: [], doubts: [{ code: 'untrusted', reason }, ...doubts] };
@@ -215,7 +211,7 @@ const checkUnchained = (leaf: Certificate, time: SigningTime, validation: Valida
 /**
  * Validates a certificate as of the signing time that a trusted timestamp proves, or else as of now (ETSI EN
  * 319 102-1, 5.3 and 5.5).
- * @returns the doubts and caveats (unchecked revocations) of the chain that has the fewest
+ * @returns the doubts and caveats of the chain that has the fewest
  * @throws Refusal
  */
 export const validateCertificate = (

@@ -1,4 +1,5 @@
 import { TSTInfo } from 'pkijs';
+import type { Doubt } from '../contract.ts';
 import { Refusal } from '../refusal.ts';
 import { digestName, digestOf, weaknessOfDigest } from './algorithms.ts';
 import { parseAsn1 } from './asn1.ts';
@@ -52,17 +53,18 @@ export const checkTimestamp = ({ info: { genTime }, authority, weakness }: Times
 /**
  * Validates the certificate of the authority that issued a timestamp. A timestamp cannot vouch for itself, so
  * that certificate must be valid now, or at the time that a later document timestamp proves (`proven`).
- * @returns warnings about revocations that could not be checked
+ * @returns the doubts about revocations that could not be checked, which a signature that relies on it inherits
  * @throws Refusal
  */
 export const trustTimestamp = (
   timestamp: Timestamp,
   proven: Date | undefined,
   validation: Validation,
-): string[] => {
+): Doubt[] => {
   checkTimestamp(timestamp, validation.now);
 
-  const { caveats, doubts } = validateCertificate(timestamp.authority, { proven }, validation);
-  if (doubts[0]) throw new Refusal(doubts[0].code, doubts[0].reason);
-  return caveats;
+  const { doubts } = validateCertificate(timestamp.authority, { proven }, validation);
+  const fault = doubts.find(({ code }) => code !== 'revocation_unknown');
+  if (fault) throw new Refusal(fault.code, fault.reason);
+  return doubts;
 };

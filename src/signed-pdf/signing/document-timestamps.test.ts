@@ -56,12 +56,14 @@ const issuePdf = async (
 it('a timestamped PDF verifies with only the root certificate trusted, even after the signing certificate has expired', async () => {
   const trust = { certificates: [authority.root.certificate], crls: [], skipped: [] };
   const [pdf, later] = [await issuePdf(), { trust, now: inDays(700) }];
-  const today = await examinePdf(pdf, { trust, now: new Date(), requireRevocation: true });
+  const today = await examinePdf(pdf, { trust, now: new Date() });
   expect(today.check).toMatchObject({ status: 'valid', caveats: [] });
-  const { check } = await examinePdf(pdf, later);
-  expect(check).toMatchObject({ status: 'valid', signatures: [{ timeSource: 'timestamp' }] });
   // Only the timestamp authority's chain needs newer CRLs than those in the file.
-  expect(check.caveats.join()).not.toContain('AC do Banco');
+  const crls = [authority.root, authority.ca].map((by) =>
+    crlOf(by, { from: inDays(699), until: inDays(701) }),
+  );
+  const { check } = await examinePdf(pdf, { ...later, trust: { ...trust, crls } });
+  expect(check).toMatchObject({ status: 'valid', signatures: [{ timeSource: 'timestamp' }] });
   const plain = await issuePdf({ LASTRO_CONNECTIONS: '{}' });
   const withCa = { ...trust, certificates: [...trust.certificates, ca.certificate] };
   expect((await examinePdf(plain, { ...later, trust: withCa })).check.code).toBe('expired');

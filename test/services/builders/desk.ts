@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -42,7 +43,7 @@ export type Desk = {
     path: string,
     options?: CallOptions,
   ) => Promise<ApiResponse<Body>>;
-  /** Places an order, and throws unless it is accepted. */
+  /** Places a new order, and throws unless it is accepted. */
   readonly place: (request: object, options?: CallOptions) => Promise<OrderView>;
   readonly order: (orderKey: string, options?: CallOptions) => Promise<OrderView>;
   /** Polls an order until the predicate `is` returns true. */
@@ -185,8 +186,14 @@ const clientOf = (url: string, token: Desk['token']): Client => {
     if (answer.status !== 200) throw new Error(`expected the order ${orderKey}, found ${answer.text}`);
     return answer.body;
   };
+  const placed = new Set<string>();
   const place: Desk['place'] = async (request, options) => {
-    const answer = await call('POST', '/v1/orders', { ...options, body: request });
+    // Without a key of its own, a contract's repeated request would get the first order.
+    const isRepeated = 'contractId' in request && placed.has(JSON.stringify(request));
+    const headers = { ...(isRepeated && { 'idempotency-key': randomUUID() }), ...options?.headers };
+    placed.add(JSON.stringify(request));
+
+    const answer = await call('POST', '/v1/orders', { ...options, headers, body: request });
     if (answer.status !== 201) throw new Error(`expected a new order, found ${answer.text}`);
     return answer.body;
   };

@@ -19,6 +19,7 @@ const queues: Record<string, string> = {
   delivery: 'Entrega de resultados',
   notification: 'Avisos a quem assina',
   arrivals: 'Chegada dos avisos',
+  revocations: 'Listas de revogação de certificados',
   mail: 'E-mail',
   'mail-retention': 'Guarda dos e-mails',
   housekeeping: 'Prazos das ordens',
