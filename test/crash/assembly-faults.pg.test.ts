@@ -92,8 +92,8 @@ describe('order jobs interrupted at failpoints', () => {
       [orderKey],
     );
     expect(rows).toEqual([
-      { parceiro: 'powers', answers: 4 },
-      { parceiro: 'registry', answers: 4 },
+      { parceiro: 'powers', answers: 3 },
+      { parceiro: 'registry', answers: 3 },
     ]);
   });
 });

@@ -101,8 +101,8 @@ const playerOf = (desk: ModelDesk, names: Names) => {
       throw new Refused(String(error));
     });
   };
-  const post = async (path: string, body: object): Promise<View> => {
-    const answer = await desk.call('POST', `/v1/orders${path}`, { as, body });
+  const post = async (path: string, body: object, headers = {}): Promise<View> => {
+    const answer = await desk.call('POST', `/v1/orders${path}`, { as, body, headers });
     if (answer.status >= 300) throw new Refused(answer.text);
     return answer.body;
   };
@@ -113,7 +113,9 @@ const playerOf = (desk: ModelDesk, names: Names) => {
       await store(recordsFor(names, worldOf(bank), [step.company]));
       await desk.settle();
     } else if (step.do === 'place') {
-      const { orderKey } = await post('', requestFor(names, step.request));
+      const { orderKey } = await post('', requestFor(names, step.request), {
+        'idempotency-key': crypto.randomUUID(),
+      });
       keys.set(step.id, orderKey);
       await desk.until(orderKey, (order) => isDecided(order) || isWaiting(order), { as });
     } else if (step.do === 'withdraw') {
