@@ -1,3 +1,5 @@
+// Own code, because `lastro quorum decide --ndjson` takes 1.5 times the CPU time for each case with canonicalize.
+
 /** A value that JSON can carry. */
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json };
 

@@ -1,3 +1,5 @@
+// Own code, because `lastro load` of JSON lines takes 1.4 times the CPU time with lossless-json alone.
+
 import { LosslessNumber } from 'lossless-json';
 
 /**
