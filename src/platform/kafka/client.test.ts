@@ -32,7 +32,7 @@ it("signs MSK's IAM token as the AWS SDK does", async () => {
     },
     { expiresIn: 900, signingDate: now },
   );
-  const url = new URL(Buffer.from(mskToken(region, credentials, now), 'base64url').toString());
+  const url = new URL(Buffer.from(await mskToken(region, credentials, now), 'base64url').toString());
   expect(url.origin).toBe(`https://${hostname}`);
   expect(Object.fromEntries(url.searchParams)).toEqual({ ...query, 'User-Agent': 'lastro' });
 });

@@ -27,9 +27,9 @@ export const kafkaConnection = (address: KafkaAddress, defined: Connections['kaf
 };
 
 /** The SASL/OAUTHBEARER token of Amazon MSK's IAM access control: a presigned URL in base64url, valid for 15 minutes. */
-export const mskToken = (region: string, credentials: AwsCredentials, now: Date): string => {
+export const mskToken = async (region: string, credentials: AwsCredentials, now: Date): Promise<string> => {
   const host = `kafka.${region}.amazonaws.com`;
-  const query = presignedQuery(
+  const query = await presignedQuery(
     { host, region, service: 'kafka-cluster', parameters: { Action: 'kafka-cluster:Connect' } },
     credentials,
     now,

@@ -37,16 +37,16 @@ export const passwordFrom = (source: string, address: pg.ClientConfig): (() => P
  * Builds an RDS IAM token, valid as a password for 15 minutes: a presigned URL (AWS Signature Version 4,
  * service `rds-db`) without its scheme.
  */
-export const iamToken = (
+export const iamToken = async (
   { host, port, user, region }: { host: string; port: number; user: string; region: string },
   credentials: AwsCredentials,
   now: Date,
-): string => {
+): Promise<string> => {
   const request = {
     host: `${host}:${port}`,
     region,
     service: 'rds-db',
     parameters: { Action: 'connect', DBUser: user },
   };
-  return `${request.host}/?${presignedQuery(request, credentials, now)}`;
+  return `${request.host}/?${await presignedQuery(request, credentials, now)}`;
 };

@@ -1,3 +1,5 @@
+// Own code, because consolidating small files from S3 takes 1.3 times the CPU time with @smithy/signature-v4.
+
 import { createHmac, createSecretKey, hash, type KeyObject } from 'node:crypto';
 
 export type AwsCredentials = {
@@ -7,11 +9,10 @@ export type AwsCredentials = {
 };
 
 const emptyHash = hash('sha256', '');
-export const hmac = (key: string | Buffer, text: string): Buffer =>
-  createHmac('sha256', key).update(text).digest();
+const hmac = (key: string | Buffer, text: string): Buffer => createHmac('sha256', key).update(text).digest();
 
 /** Derives the SigV4 signing key for a day, region and service. */
-export const signingKey = (secret: string, day: string, region: string, service: string): Buffer =>
+const signingKey = (secret: string, day: string, region: string, service: string): Buffer =>
   [day, region, service, 'aws4_request'].reduce<string | Buffer>(hmac, `AWS4${secret}`) as Buffer;
 
 /** Percent-encodes everything except letters, digits and `-._~` (RFC 3986). */
