@@ -1,53 +1,37 @@
+import LinkHeader from 'http-link-header';
+import { PaginationLostError } from '../errors.ts';
+
+/** A link's target, or a parameter with its name. Neither needs its closing character, so the search is linear. */
+const targetOrParameter = /<[^>]*>?|;\s*([^\s=;,<]*)\s*(?:=\s*(?:"(?:[^"\\]|\\.)*"?|[^;,]*))?/g;
+
 /**
- * Returns the `next` URL of a `Link` header (RFC 8288), or null. It runs in linear time, because the header
- * is untrusted and may be long. A malformed link ends the search.
+ * Removes all parameters but `rel`. The library takes one without a value, such as `crossorigin`, for the start of
+ * the next link's `rel`, and it copies every parameter for each relation, which takes quadratic time.
+ */
+const withRelationsOnly = (header: string): string =>
+  header.replace(targetOrParameter, (part, name?: string) =>
+    name === undefined || name.toLowerCase() === 'rel' ? part : '',
+  );
+
+/**
+ * Returns the `next` URL of a `Link` header (RFC 8288), or null.
+ * @throws PaginationLostError if the header is malformed and may name a next page
  */
 export const nextLink = (header: string): string | null => {
-  for (let open = header.indexOf('<'); open >= 0; ) {
-    const close = header.indexOf('>', open);
-    if (close < 0) return null;
-    const { parameters, end } = readParameters(header, close + 1);
-    const target = header.slice(open + 1, close);
-    if (target !== '' && relations(parameters).includes('next')) return target;
-    open = header.indexOf('<', end);
+  const links = withRelationsOnly(header);
+  try {
+    return LinkHeader.parse(links).rel('next')[0]?.uri || null;
+  } catch {
+    if (!/\bnext\b/i.test(links)) return null;
+    throw new PaginationLostError('the Link header is malformed; expected <URL>; rel="next" (RFC 8288)');
   }
-  return null;
 };
 
-/**
- * Parses one link's parameters, starting at index `from` of the header. Returns them and the index at which
- * the link ends.
- */
-const readParameters = (header: string, from: number): { parameters: string[]; end: number } => {
-  const parameters: string[] = [];
-  let begin = from;
-  let quoted = false;
-  let at = from;
-  for (; at < header.length; at++) {
-    const character = header[at];
-    if (quoted && character === '\\') at++;
-    else if (character === '"') quoted = !quoted;
-    else if (!quoted && (character === ';' || character === ',')) {
-      parameters.push(header.slice(begin, at));
-      begin = at + 1;
-      if (character === ',') break;
-    }
+/** Whether a `Link` header names a next page, even if it is too malformed to follow. */
+export const hasNextLink = (header: string): boolean => {
+  try {
+    return nextLink(header) !== null;
+  } catch {
+    return true;
   }
-  if (at >= header.length) parameters.push(header.slice(begin));
-  return { parameters, end: at };
-};
-
-/** Returns the relations in the first `rel` parameter, which may list several. */
-const relations = (parameters: readonly string[]): string[] => {
-  for (const parameter of parameters) {
-    const equals = parameter.indexOf('=');
-    if (parameter.slice(0, Math.max(0, equals)).trim().toLowerCase() !== 'rel') continue;
-    return parameter
-      .slice(equals + 1)
-      .replaceAll('"', '')
-      .trim()
-      .toLowerCase()
-      .split(/\s+/);
-  }
-  return [];
 };

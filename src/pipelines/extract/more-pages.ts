@@ -1,6 +1,6 @@
 import { plainCount } from '../../shared/wording/counted.ts';
 import { counter, endOfStream, membersOf, totalNames } from './envelope.ts';
-import { nextLink } from './link-header.ts';
+import { hasNextLink } from './link-header.ts';
 import { type ParsedResponse, valueAt } from './response.ts';
 
 // Detects common signs that an API has more pages, such as `has_more` or a next link. They are used even if
@@ -55,7 +55,7 @@ const linkPath = ({ json, records }: ParsedResponse): string | undefined =>
  * declare.
  */
 export const unfollowedLink = (page: Page): string | undefined => {
-  if (nextLink(page.headers['link'] ?? '') !== null)
+  if (hasNextLink(page.headers['link'] ?? ''))
     return "the Link header names a next page: declare pagination: { kind: 'link' }";
   const isMidStream = valueAt(page.json, endOfStream) === false && valueAt(page.json, 'after_url');
   const path = isMidStream ? 'after_url' : linkPath(page);

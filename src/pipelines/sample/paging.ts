@@ -13,7 +13,7 @@ import {
   sizeNames,
   totalNames,
 } from '../extract/envelope.ts';
-import { nextLink } from '../extract/link-header.ts';
+import { hasNextLink } from '../extract/link-header.ts';
 import { isObject } from './columns.ts';
 import type { Sample } from './sample.ts';
 
@@ -63,7 +63,7 @@ const nextFields = ({ envelope }: Sample): Member[] =>
 
 const byLink = (sample: Sample): Paging[] => {
   const places = [
-    ...(nextLink(sample.headers['link'] ?? '') === null ? [] : [{}]),
+    ...(hasNextLink(sample.headers['link'] ?? '') ? [{}] : []),
     ...nextFields(sample)
       .filter(isLink)
       .map(({ path }) => ({ at: path })),
@@ -250,7 +250,7 @@ export const signOfMore = (sample: Sample): string | undefined => {
   const { envelope, rows, headers } = sample;
   const total = totalOf(sample)?.value ?? Number(headers['x-total-count'] ?? headers['x-total']);
   if (total > rows.length) return `it states a total of ${total}`;
-  if (nextLink(headers['link'] ?? '') !== null) return 'its Link header names a next page';
+  if (hasNextLink(headers['link'] ?? '')) return 'its Link header names a next page';
 
   const hasMore = hasMoreOf(sample);
   if (hasMore) return hasMore.value ? `"${hasMore.path}" is true` : undefined;
