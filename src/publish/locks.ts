@@ -1,10 +1,10 @@
 // A change of columns needs a table's exclusive lock. While a request for that lock waits for one long report, every
 // later reader waits behind the request. So it is made only for a change that can succeed, and briefly at first.
 
-import { setTimeout as sleep } from 'node:timers/promises';
 import { DatabaseError, escapeIdentifier } from 'pg';
 import { ExpectedError } from '../platform/errors.ts';
 import type { Tx } from '../platform/postgres/pool.ts';
+import { retry } from '../platform/retry.ts';
 
 /** The timeout for all other locks, whose requests block no reader. */
 export const setUsualLockTimeout = `SET LOCAL lock_timeout = '30s'`;
@@ -35,13 +35,17 @@ export const lockExclusively = async (
   relation: string,
   { waitMs = 1_500, attempts = 10 } = {},
 ): Promise<void> => {
-  for (let attempt = 1; attempt <= attempts; attempt++) {
+  const tryLock = (attempt: number): Promise<boolean> => {
     const timeoutMs = attempt < attempts ? waitMs : 20 * waitMs;
     const lock = `SET LOCAL lock_timeout = ${timeoutMs}; LOCK ${relation}; ${setUsualLockTimeout}`;
+    return tryStatements(tx, lock, lockNotAvailable);
+  };
 
-    if (await tryStatements(tx, lock, lockNotAvailable)) return;
-    if (attempt < attempts) await sleep(waitMs);
-  }
+  const isLocked = await retry(
+    { attempts, isTransient: () => false, isFailure: (isTaken) => !isTaken, waitMs: () => waitMs },
+    tryLock,
+  );
+  if (isLocked) return;
 
   const { rows } = await tx.query<{ holder: string }>(
     `SELECT DISTINCT concat_ws(', ', 'pid ' || pid, 'role ' || usename, nullif(application_name, '')) AS holder

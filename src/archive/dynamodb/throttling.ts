@@ -1,4 +1,5 @@
 import { setTimeout as pause } from 'node:timers/promises';
+import { backoff, retry } from '../../platform/retry.ts';
 import { OrdersTableError, ThrottledError } from './orders-table.ts';
 
 export type Pace = {
@@ -57,6 +58,9 @@ export type Pacing = { readonly read: Send; readonly write: Send };
 /** Sends each request at once, and only once. */
 export const unpaced: Pacing = { read: (request) => request(1), write: (request) => request(1) };
 
+const isTransient = (error: unknown): boolean =>
+  error instanceof ThrottledError || (error instanceof OrdersTableError && error.transient);
+
 /**
  * Sends requests within the rate limits in `pace`, and retries throttled and transient failures. A failed write may
  * have taken effect, so its caller must distinguish that from another writer's change.
@@ -65,7 +69,8 @@ export const openPacing = (pace: Pace, deps: RetryDeps = {}): Pacing => {
   const { signal, random = Math.random, tries = 8, now = () => performance.now() } = deps;
   const sleep = deps.sleep ?? ((ms: number) => pause(ms, undefined, { signal }));
 
-  const backOff = (attempt: number): Promise<void> => sleep(random() * Math.min(10_000, 50 * 2 ** attempt));
+  const waitMs = backoff(50, 10_000, random);
+  const policy = { attempts: tries, isTransient, waitMs, sleep };
 
   const sendWithin = (meter: ReturnType<typeof openMeter>): Send => {
     let partialsInARow = 0;
@@ -74,8 +79,8 @@ export const openPacing = (pace: Pace, deps: RetryDeps = {}): Pacing => {
       deps.notice?.(`${reason}; continuing at ${rate.toFixed(0)} capacity units per second`);
     };
 
-    return async (request) => {
-      for (let attempt = 1; ; attempt++) {
+    return (request) =>
+      retry(policy, async (attempt) => {
         signal?.throwIfAborted();
         await meter.wait();
         try {
@@ -86,22 +91,16 @@ export const openPacing = (pace: Pace, deps: RetryDeps = {}): Pacing => {
           partialsInARow = result.isPartial ? partialsInARow + 1 : 0;
           if (result.isPartial) {
             slowDown('DynamoDB left some keys of a batch unprocessed');
-            await backOff(partialsInARow);
+            await sleep(waitMs(partialsInARow));
           }
           return result;
         } catch (error) {
-          const isThrottled = error instanceof ThrottledError;
-          if (isThrottled) slowDown(error.message);
+          if (!(error instanceof ThrottledError)) throw error;
 
-          const again = isThrottled || (error instanceof OrdersTableError && error.transient);
-          if (!again) throw error;
-          if (attempt >= tries) {
-            throw isThrottled ? new OrdersTableError(`${error.message} (${tries} attempts)`, error) : error;
-          }
-          await backOff(attempt);
+          slowDown(error.message);
+          throw attempt < tries ? error : new OrdersTableError(`${error.message} (${tries} attempts)`, error);
         }
-      }
-    };
+      });
   };
 
   return {

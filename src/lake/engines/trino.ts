@@ -1,9 +1,9 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { Agent, request } from 'undici';
 import { z } from 'zod';
 import { retryAfterMs } from '../../platform/connections/retry-after.ts';
 import { openEgress } from '../../platform/egress.ts';
 import { ExpectedError } from '../../platform/errors.ts';
+import { retry } from '../../platform/retry.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { type LakeEngine, limitRows, QueryError, type QueryOptions, querySignal } from '../query/engine.ts';
 import { readOnly } from '../query/read-only.ts';
@@ -173,6 +173,9 @@ const nextOf = ({ nextUri }: Answer, base: URL): URL | undefined => {
 
 type Call = { dispatcher: Agent; headers: Record<string, string>; signal: AbortSignal };
 
+/** `askedMs` is the delay in the response's Retry-After. */
+type Reply = { readonly status: number; readonly text: string; readonly askedMs: number | undefined };
+
 /**
  * Sends one request, with the protocol's retry rules: 502, 503 and 504 after 50–100 ms, and 429 after its
  * Retry-After. A page is retried after a network error, but a POST is not, because the statement may already
@@ -185,11 +188,8 @@ const callTrino = async (
   body?: string,
 ): Promise<Answer | undefined> => {
   let lost = 0;
-  for (let attempt = 1; ; attempt += 1) {
+  const send = async (): Promise<Reply> => {
     signal.throwIfAborted();
-    let status: number;
-    let text: string;
-    let pause = 50 + Math.random() * 50;
     try {
       const response = await request(url, {
         method,
@@ -200,32 +200,45 @@ const callTrino = async (
         ...(method === 'POST' ? {} : { signal }),
         body,
       });
-      status = response.statusCode;
-      text = await response.body.text();
-      const askedMs = retryAfterMs(response.headers['retry-after'], new Date());
-      if (askedMs) pause = Math.min(askedMs, 30_000);
+      const text = await response.body.text();
+      return {
+        status: response.statusCode,
+        text,
+        askedMs: retryAfterMs(response.headers['retry-after'], new Date()),
+      };
     } catch (error) {
       signal.throwIfAborted();
       lost += 1;
-      if (method === 'GET' && lost < 5) {
-        await sleep(pause * lost, undefined, { signal });
-        continue;
-      }
       throw new QueryError(`Trino at ${url.origin} is unavailable: ${reasonOf(error)}`, {
         cause: error,
         fault: 'engine',
       });
     }
-    if (method === 'DELETE') return undefined;
-    if (status === 200) return parseResponse(text, url);
-    if (![429, 502, 503, 504].includes(status) || attempt >= 100) {
-      throw new QueryError(
-        `Trino returned ${status} for ${method} ${url.origin}${url.pathname}: ${text.slice(0, 300)}`,
-        { fault: 'engine' },
-      );
-    }
-    await sleep(pause, undefined, { signal });
-  }
+  };
+
+  const waitMs = (_attempt: number, failure: unknown): number => {
+    const usualMs = 50 + Math.random() * 50;
+    if (failure instanceof QueryError) return usualMs * lost;
+    return Math.min((failure as Reply).askedMs || usualMs, 30_000);
+  };
+
+  const { status, text } = await retry(
+    {
+      attempts: 100,
+      isTransient: (error) => error instanceof QueryError && method === 'GET' && lost < 5,
+      isFailure: (reply) => method !== 'DELETE' && [429, 502, 503, 504].includes(reply.status),
+      waitMs,
+      signal,
+    },
+    send,
+  );
+  if (method === 'DELETE') return undefined;
+  if (status === 200) return parseResponse(text, url);
+
+  throw new QueryError(
+    `Trino returned ${status} for ${method} ${url.origin}${url.pathname}: ${text.slice(0, 300)}`,
+    { fault: 'engine' },
+  );
 };
 
 const parseResponse = (text: string, { origin }: URL): Answer => {

@@ -1,5 +1,4 @@
 import { randomUUID } from 'node:crypto';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { ExpectedError } from '../../platform/errors.ts';
 import type { Tx } from '../../platform/postgres/pool.ts';
 import { backoff, retry } from '../../platform/retry.ts';
@@ -87,8 +86,7 @@ export const commitTable = async (
   build: (current: CurrentTable) => Promise<TableMetadata | null>,
 ): Promise<CurrentTable & { readonly changed: boolean }> => {
   let failure: unknown;
-  for (let attempt = 1; attempt <= attempts; attempt++) {
-    if (attempt > 1) await sleep(backoff(20, 2_000)(attempt));
+  const tryCommit = async (): Promise<(CurrentTable & { readonly changed: boolean }) | null> => {
     const current = await requireCurrent(deps, name, tx);
     const next = await build(current);
     if (!next) return { ...current, changed: false };
@@ -107,8 +105,15 @@ export const commitTable = async (
       failure = error;
     }
     const landed = await findLanded(deps, name, to, tx);
-    if (landed) return { ...landed, changed: true };
-  }
+    return landed && { ...landed, changed: true };
+  };
+
+  const committed = await retry(
+    { attempts, isTransient: () => false, isFailure: (table) => table === null, waitMs: backoff(40, 2_000) },
+    tryCommit,
+  );
+  if (committed) return committed;
+
   const reason = messageOf(failure);
   throw new Error(
     `could not commit to ${formatTableName(name)} in ${plainCount(attempts, 'attempt')}: ${reason}`,

@@ -1,7 +1,8 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { ExpectedError } from '../../platform/errors.ts';
 import { formatLsn, parseLsn } from '../../platform/postgres/lsn.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
+import { retry } from '../../platform/retry.ts';
+import { codeOf } from '../../shared/errors.ts';
 import { parseTable } from '../database/pg-table.ts';
 import type { SourceHold } from '../definition/declaration.ts';
 
@@ -154,16 +155,11 @@ const inUseMs = 10_000;
  * ended.
  * @throws any error of `work`, including the in-use error after 10 seconds
  */
-export const retryWhileInUse = async <T>(work: () => Promise<T>, signal?: AbortSignal): Promise<T> => {
-  for (let waited = 0; ; waited += 50) {
-    try {
-      return await work();
-    } catch (error) {
-      const isInUse = error instanceof Error && 'code' in error && error.code === inUse;
-      if (!isInUse || waited >= inUseMs) throw error;
-      await sleep(50, undefined, { signal });
-    }
-  }
+export const retryWhileInUse = <T>(work: () => Promise<T>, signal?: AbortSignal): Promise<T> => {
+  const pauseMs = 50;
+  const isTransient = (error: unknown): boolean => codeOf(error) === inUse;
+
+  return retry({ attempts: 1 + inUseMs / pauseMs, isTransient, waitMs: () => pauseMs, signal }, work);
 };
 
 /**

@@ -3,6 +3,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { unlessAborted } from '../../platform/concurrency.ts';
 import { retryAfterMs } from '../../platform/connections/retry-after.ts';
 import { FileError } from '../../platform/io/file-error.ts';
+import { retry } from '../../platform/retry.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import type {
@@ -194,6 +195,12 @@ export const openPageReader = (source: HttpSource | CustomSource, deps: ReaderDe
       : undefined;
   const { tries = 5, delayMs = 500, maxDelayMs = 30_000 } = source.retry ?? {};
   const pause = deps.sleep ?? ((ms: number, signal: AbortSignal) => sleep(ms, undefined, { signal }));
+  const waitMs = (attempt: number, { capture }: PageRead): number => {
+    const askedMs = retryAfterMs(capture.headers['retry-after'], new Date());
+    const backoff = delayMs * 2 ** (attempt - 1) * (0.75 + Math.random() / 2);
+    return Math.min(maxDelayMs, askedMs === undefined ? backoff : Math.max(askedMs, delayMs));
+  };
+
   return async (request, state, onRefused, signal) => {
     const endpoint = source.kind === 'http' && request.isParent ? parentOf(source) : source;
     const readOnce = async (place: PageState): Promise<PageRead> => {
@@ -204,7 +211,8 @@ export const openPageReader = (source: HttpSource | CustomSource, deps: ReaderDe
         : readCustom(endpoint, deps, request, place, signal);
     };
     const pagination = endpoint.kind === 'http' ? endpoint.pagination : undefined;
-    for (let attempt = 1; ; attempt++) {
+    // A refusal that may be retried is the attempt's result. Any other is thrown.
+    const attemptRead = async (attempt: number): Promise<PageRead> => {
       const read = await readOnce(state);
       let { capture } = read;
       const before = read.response && pagination && pageToCompare(pagination, state, read.response, request);
@@ -229,10 +237,19 @@ export const openPageReader = (source: HttpSource | CustomSource, deps: ReaderDe
           `${place}: ${capture.refused} (${capture.detail}) after ${plainCount(attempt, 'try', 'tries')}${hint}`,
         );
       }
-      const askedMs = retryAfterMs(capture.headers['retry-after'], new Date());
-      const backoff = delayMs * 2 ** (attempt - 1) * (0.75 + Math.random() / 2);
-      await pause(Math.min(maxDelayMs, askedMs === undefined ? backoff : Math.max(askedMs, delayMs)), signal);
-    }
+      return { ...read, capture };
+    };
+
+    return retry(
+      {
+        attempts: tries,
+        isTransient: () => false,
+        isFailure: ({ capture }) => capture.refused !== null,
+        waitMs: (attempt, refused) => waitMs(attempt, refused as PageRead),
+        sleep: (ms) => pause(ms, signal),
+      },
+      attemptRead,
+    );
   };
 };
 

@@ -1,5 +1,5 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { LeaseHeldError, type WithLease, withLease } from '../ledger/leases.ts';
+import { retry } from '../retry.ts';
 import { runLeaseTtlMs } from './run-lease.ts';
 
 /** Runs `work` under a lease, waiting for up to two minutes if another process holds it, or until `givesUp` aborts. */
@@ -9,12 +9,8 @@ export const whenFree = async <T>(
   givesUp?: AbortSignal,
 ): Promise<T> => {
   const deadline = performance.now() + 4 * runLeaseTtlMs;
-  for (;;) {
-    try {
-      return await withLease(lease, work);
-    } catch (error) {
-      if (!(error instanceof LeaseHeldError) || performance.now() > deadline || givesUp?.aborted) throw error;
-      await sleep(100, undefined, { signal: lease.signal });
-    }
-  }
+  const isTransient = (error: unknown): boolean =>
+    error instanceof LeaseHeldError && performance.now() <= deadline && !givesUp?.aborted;
+
+  return retry({ isTransient, waitMs: () => 100, signal: lease.signal }, () => withLease(lease, work));
 };

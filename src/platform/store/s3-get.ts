@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type Dispatcher, Pool } from 'undici';
 import { openEgress } from '../egress.ts';
+import { retry } from '../retry.ts';
 import { type ListPage, type ListRequest, listParameters, parseListPage } from './s3-list.ts';
 import type { S3Location } from './s3-location.ts';
 import {
@@ -77,28 +77,29 @@ export const openS3Get = ({ location, region, credentials, clock }: S3GetDeps): 
     read: (body: ObjectBody) => T | Promise<T>,
   ): Promise<T> => {
     const { range, signal } = wanted.options ?? {};
-    for (let attempt = 1; ; attempt++) {
+    let status = 0;
+    const isRetryable = (error: unknown): error is Error =>
+      error instanceof Error && (isRetryableStatus(status) || isTransient(error));
+
+    const attempt = async (): Promise<T> => {
+      status = 0;
       signal?.throwIfAborted();
-      let failure: Error;
-      try {
-        const response = await send(wanted);
-        if (response.statusCode === 200 || response.statusCode === 206)
-          return await read(await bodyOf(response));
-        failure = responseError(
-          location.storeUrl,
-          wanted.what,
-          response.statusCode,
-          await response.body.text(),
-          range,
-        );
-        if (!isRetryableStatus(response.statusCode)) throw failure;
-      } catch (error) {
-        signal?.throwIfAborted();
-        if (!(error instanceof Error) || !isTransient(error)) throw error;
-        failure = error;
-      }
-      if (attempt === maxGetAttempts) throw retriesExhausted(location.storeUrl, wanted.what, failure);
-      await sleep(retryWaitMs(attempt), undefined, signal ? { signal } : {});
+      const response = await send(wanted);
+      if (response.statusCode === 200 || response.statusCode === 206) return read(await bodyOf(response));
+
+      const text = await response.body.text();
+      status = response.statusCode;
+      throw responseError(location.storeUrl, wanted.what, status, text, range);
+    };
+
+    try {
+      return await retry(
+        { attempts: maxGetAttempts, isTransient: isRetryable, waitMs: retryWaitMs, signal },
+        attempt,
+      );
+    } catch (error) {
+      signal?.throwIfAborted();
+      throw isRetryable(error) ? retriesExhausted(location.storeUrl, wanted.what, error) : error;
     }
   };
 

@@ -1,6 +1,5 @@
 import { randomUUID } from 'node:crypto';
 import { Readable } from 'node:stream';
-import { setTimeout as sleep } from 'node:timers/promises';
 import {
   DeleteObjectCommand,
   GetObjectCommand,
@@ -13,6 +12,7 @@ import { fromIni } from '@aws-sdk/credential-provider-ini';
 import { Upload } from '@aws-sdk/lib-storage';
 import { getSignedUrl } from '@aws-sdk/s3-request-presigner';
 import { awsRequests } from '../proxy.ts';
+import { retry } from '../retry.ts';
 import { checkKey } from './keys.ts';
 import { checkExpiry, contentDisposition } from './links.ts';
 import { checkRange } from './ranges.ts';
@@ -139,21 +139,21 @@ const putObject = async (
     }).done();
   };
   const whole = typeof body === 'string' || body instanceof Uint8Array;
-  for (let attempt = 1; ; attempt++) {
-    try {
-      await send();
-      return { size };
-    } catch (error) {
-      const status = error instanceof S3ServiceException ? error.$metadata.httpStatusCode : undefined;
-      // 409: another conditional write of this key is under way; S3 asks to try again.
-      if (ifNoneMatch && status === 409 && whole && attempt < 10) await sleep(Math.random() * 20 * attempt);
-      else if (!ifNoneMatch || status !== 412) throw error;
-      // If a PUT's response is lost, the SDK's retry gets 412 for the object that it wrote itself.
-      else if (await wroteItself(client, target, writeId)) return { size };
-      else throw new ObjectExistsError(key, storeUrl);
-    }
+  // 409: another conditional write of this key is under way; S3 asks to try again.
+  const isTransient = (error: unknown): boolean => Boolean(ifNoneMatch) && whole && statusOf(error) === 409;
+
+  try {
+    await retry({ attempts: 10, isTransient, waitMs: (attempt) => Math.random() * 20 * attempt }, send);
+  } catch (error) {
+    if (!ifNoneMatch || statusOf(error) !== 412) throw error;
+    // If a PUT's response is lost, the SDK's retry gets 412 for the object that it wrote itself.
+    if (!(await wroteItself(client, target, writeId))) throw new ObjectExistsError(key, storeUrl);
   }
+  return { size };
 };
+
+const statusOf = (error: unknown): number | undefined =>
+  error instanceof S3ServiceException ? error.$metadata.httpStatusCode : undefined;
 
 const wroteItself = async (
   client: S3Client,

@@ -1,6 +1,5 @@
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { archivedOrdersTable, deskKeySql } from '../../archive/archive.ts';
 import {
   type Condition,
@@ -16,6 +15,7 @@ import {
   type Table,
 } from '../../lake/lake.ts';
 import { type DuckSession, quoteName, quoteText } from '../../platform/duckdb/session.ts';
+import { retry } from '../../platform/retry.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import type { ClientCondition } from '../kinds/parameters.ts';
 import type { Selection } from './conditions.ts';
@@ -120,15 +120,11 @@ const retryUntilSnapshotKnown = async <T>(
   signal: AbortSignal,
 ): Promise<T> => {
   const until = performance.now() + timeoutMs;
-  for (let pauseMs = 100; ; pauseMs = Math.min(2 * pauseMs, longestPauseMs)) {
-    try {
-      return await query();
-    } catch (error) {
-      const isUnknown = error instanceof QueryError && error.message.includes(snapshotId);
-      if (!isUnknown || performance.now() > until) throw error;
-      await sleep(pauseMs, undefined, { signal });
-    }
-  }
+  const isTransient = (error: unknown): boolean =>
+    error instanceof QueryError && error.message.includes(snapshotId) && performance.now() <= until;
+  const waitMs = (attempt: number): number => Math.min(50 * 2 ** attempt, longestPauseMs);
+
+  return retry({ isTransient, waitMs, signal }, query);
 };
 
 /**
