@@ -16,7 +16,7 @@ const named = (argument: string, help: string) => z.string().optional().meta({ a
 
 /** The options that mean the same as a flag, as a key of a recipe and in `csvFile`. A table remembers them. */
 export const rememberedOptions = z.object({
-  encoding: named('name', 'such as utf-8, utf-16 or windows-1252'),
+  encoding: named('name', 'such as cp850, macintosh or utf-16le (default: UTF-8, else Windows-1252)'),
   quote: z
     .enum(['"', "'", 'none'])
     .optional()

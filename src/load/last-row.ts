@@ -12,8 +12,8 @@ import type { Part } from './writing/relations.ts';
 /** A file's last row, which was rejected and has no line ending. */
 export type UnendedRow = { readonly reason: string; readonly mayBeCut: boolean };
 
-const countLines = async ({ signal }: Work, file: Source, { encoding }: InspectOptions): Promise<number> => {
-  const decoder = openDecoder(file.name, encoding);
+const countLines = async ({ signal }: Work, file: Source, options: InspectOptions): Promise<number> => {
+  const decoder = openDecoder(file.name, options);
   let lines = 1;
   let endsWithReturn = false;
   const count = (text: string): void => {

@@ -127,15 +127,12 @@ const unknownRecordAdvice =
  * Opens a fixed-width file as a table with one column for each field of its layout.
  * @throws FileError while the batches are read, if a line is of no known type, a record is missing, or a trailer disagrees
  */
-export const openFixedWidth = (
-  source: Source,
-  layout: FixedLayout,
-  { encoding, ignoreTotals, unknownRecord = unknownRecordAdvice, onRecord }: FixedWidthOptions,
-): Records => {
+export const openFixedWidth = (source: Source, layout: FixedLayout, options: FixedWidthOptions): Records => {
+  const { ignoreTotals, unknownRecord = unknownRecordAdvice, onRecord } = options;
   const fail: Fail = (line, problem) => {
     throw new FileError('damaged', { name: source.name, line }, problem);
   };
-  const decoder = openDecoder(source.name, encoding);
+  const decoder = openDecoder(source.name, options);
   const header = [...fieldsOf(layout).keys()];
   const types = Object.entries(layout.records).map(([name, type]) => ({
     name,

@@ -32,8 +32,8 @@ const remittanceErrors = (segment: string): string => {
 type Detected = { bank: string; what: string; layout: FixedLayout; remittanceResult: string | undefined };
 
 /** Chooses the layout by the file's first two lines. @throws FileError if there is none for them */
-const detectLayout = async (source: Source, encoding: string | undefined): Promise<Detected> => {
-  const decoder = openDecoder(source.name, encoding);
+const detectLayout = async (source: Source, options: RecordOptions): Promise<Detected> => {
+  const decoder = openDecoder(source.name, options);
   const start = decoder.write(await headOf(source)) || decoder.end();
   const [first = '', second = ''] = start.split(/[\r\n]+/, 2);
 
@@ -57,7 +57,7 @@ const detectLayout = async (source: Source, encoding: string | undefined): Promi
 };
 
 const openCnab = async (source: Source, options: RecordOptions): Promise<Records> => {
-  const { bank, what, layout, remittanceResult } = await detectLayout(source, options.encoding);
+  const { bank, what, layout, remittanceResult } = await detectLayout(source, options);
 
   const errors: string[] = [];
   let lastLine = '';

@@ -8,9 +8,28 @@ import type { RecordOptions, Records } from '../tables/records.ts';
 import { mode } from '../tables/rows.ts';
 import type { FileFormat } from './format.ts';
 
-const decodeAll = (source: Source, bytes: Buffer, { encoding }: RecordOptions): string => {
-  const decoder = openDecoder(source.name, encoding);
-  return decoder.write(bytes) + decoder.end();
+/** @throws FileError if the text has too many control characters */
+const refuseBinary = (source: Source, text: string): void => {
+  if ((text.slice(0, 2_000).match(/[^\P{Cc}\0\t\r\n]/gu)?.length ?? 0) <= 50) return;
+
+  throw new FileError(
+    'unsupported-format',
+    source,
+    'expected CSV or XLSX, found binary data; save it as .csv or .xlsx',
+  );
+};
+
+/** The text of the file's first chunk. @throws FileError */
+const sampleOf = async (source: Source, options: RecordOptions): Promise<string> => {
+  const head = await headOf(source);
+  const decoder = openDecoder(source.name, options);
+  try {
+    return decoder.write(head) || decoder.end();
+  } catch (error) {
+    // No encoding would help a binary file, so that is the better explanation.
+    refuseBinary(source, head.toString('utf8'));
+    throw error;
+  }
 };
 
 /** Whether lines without a separator are records of one length, or text that is aligned in columns. */
@@ -43,14 +62,9 @@ const opensWithRecord = (text: string, isFixed: boolean): boolean => {
 };
 
 const openCsv = async (source: Source, options: RecordOptions): Promise<Records> => {
-  const head = await headOf(source);
-  const sample = openDecoder(source.name, options.encoding).write(head) || decodeAll(source, head, options);
-  if ((sample.slice(0, 2_000).match(/[^\P{Cc}\0\t\r\n]/gu)?.length ?? 0) > 50)
-    throw new FileError(
-      'unsupported-format',
-      source,
-      'expected CSV or XLSX, found binary data; save it as .csv or .xlsx',
-    );
+  const sample = await sampleOf(source, options);
+  refuseBinary(source, sample);
+
   // The sample's last line may be incomplete.
   const lines = sample.slice(0, 65_536);
   const detected = detectDialect(
@@ -62,12 +76,12 @@ const openCsv = async (source: Source, options: RecordOptions): Promise<Records>
   const remarks = isFixed && { notes: [`this may be a fixed-width file; to split it, ${layoutAdvice}`] };
 
   const skipsFirst = separatorLine.test(sample);
-  let decoder = openDecoder(source.name, options.encoding);
+  let decoder = openDecoder(source.name, options);
 
   async function* read<Item extends { readonly line: number }>(
     split: (text: string, isLast: boolean) => Item[],
   ): AsyncGenerator<Item[]> {
-    const own = openDecoder(source.name, options.encoding);
+    const own = openDecoder(source.name, options);
     const kept = (items: Item[]): Item[] => (skipsFirst && items[0]?.line === 1 ? items.slice(1) : items);
     for await (const chunk of blocksOf(source)) {
       decoder = own;

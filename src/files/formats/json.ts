@@ -88,11 +88,8 @@ const maxSuggested = 3;
  * Says how to get rows from a document that has arrays, other than under a key that is already a column of the
  * table. It judges by the part of the document that could be one row.
  */
-const recordsAdvice = async (
-  source: Source,
-  { encoding, knownHeader }: RecordOptions,
-): Promise<string | undefined> => {
-  const columns = new Set(knownHeader?.titles.map(titleKey));
+const recordsAdvice = async (source: Source, options: RecordOptions): Promise<string | undefined> => {
+  const columns = new Set(options.knownHeader?.titles.map(titleKey));
   const lengths = new Map<string, number>();
   let [path, length, hasArrays] = ['', 0, false];
   const scan = openScanner(source.name, {
@@ -103,7 +100,7 @@ const recordsAdvice = async (
     },
     element: (text) => void lengths.set(path, (lengths.get(path) ?? 0) + text.length),
   });
-  for await (const [text, isLast] of textsOf(source, openDecoder(source.name, encoding))) {
+  for await (const [text, isLast] of textsOf(source, openDecoder(source.name, options))) {
     scan(text, isLast);
     length += text.length;
     if (length > tableLimits.rowLength) break;
@@ -132,12 +129,8 @@ async function* advised(source: Source, batches: Records['batches'], advice: str
 }
 
 /** Reads the elements of the array at `path` as rows. Without a path, the whole document is one row. */
-const openDocument = (
-  source: Source,
-  path: string | undefined,
-  { encoding, knownHeader }: RecordOptions,
-): Records => {
-  const decoder = openDecoder(source.name, encoding);
+const openDocument = (source: Source, path: string | undefined, options: RecordOptions): Records => {
+  const decoder = openDecoder(source.name, options);
   const { header, rowOf } = openJsonRows(source.name);
   async function* read(): AsyncGenerator<Row[]> {
     const rows: Row[] = [];
@@ -157,7 +150,7 @@ const openDocument = (
       count += rows.length;
       // An empty array is normal on a day without records, but has no keys to name the columns, so use the
       // table's known columns.
-      if (isLast && path !== undefined && count === 0) header.push(...(knownHeader?.columns ?? []));
+      if (isLast && path !== undefined && count === 0) header.push(...(options.knownHeader?.columns ?? []));
       yield rows.splice(0);
     }
     if (!isFound)
@@ -173,8 +166,8 @@ const openDocument = (
 };
 
 const openJson = async (source: Source, options: RecordOptions): Promise<Records> => {
-  const { encoding, records } = options;
-  const decoder = openDecoder(source.name, encoding);
+  const { records } = options;
+  const decoder = openDecoder(source.name, options);
   const bytes = await headOf(source);
   const head = (decoder.write(bytes) || decoder.end()).trim();
   if (head.startsWith('[')) return openDocument(source, '', options);

@@ -9,10 +9,10 @@ import { openJsonRows, type ReadMembers } from './json-rows.ts';
 /** Opens a file with one JSON object per line as a table. @throws FileError while the batches are read */
 export const openJsonLines = async (
   source: Source,
-  { encoding }: RecordOptions,
+  options: RecordOptions,
   readMembers?: ReadMembers,
 ): Promise<Records> => {
-  const decoder = openDecoder(source.name, encoding);
+  const decoder = openDecoder(source.name, options);
   const { header, rowOf } = openJsonRows(source.name, readMembers);
   let line = 0;
   const toRows = (written: string): Row[] => {

@@ -163,12 +163,10 @@ const openTransactions = (name: string, balances: BalanceCheck, keepTotals: bool
 
 const tagStart = /(?=<\/?[a-z][\w.]{0,40}(?: xmlns[^<>]{0,200})?\s?\/?>)/i;
 
-const openOfx = async (
-  source: Source,
-  { encoding, keepTotals = false }: RecordOptions & LayoutOptions,
-): Promise<Records> => {
-  // The encoding is detected, because banks often declare one and write another.
-  const decoder = openDecoder(source.name, encoding);
+const openOfx = async (source: Source, options: RecordOptions & LayoutOptions): Promise<Records> => {
+  const { keepTotals = false } = options;
+  // The declared encoding is ignored, because banks often declare one and write another.
+  const decoder = openDecoder(source.name, options);
   const balances = openBalanceCheck();
 
   async function* read(): AsyncGenerator<Row[]> {

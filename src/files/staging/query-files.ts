@@ -196,7 +196,13 @@ export const stageAsUtf8 = async (scratch: Scratch, pattern: string, encoding: s
   for (const input of await inputsOf(scratch, pattern)) {
     const path = await copyPath(scratch, paths.length, input, 'csv');
     await rename(
-      (await spool(scratch, input.name, asUtf8(chunksOf(input), input.name, encoding))).path,
+      (
+        await spool(
+          scratch,
+          input.name,
+          asUtf8(chunksOf(input), input.name, { encoding, encodingOption: "read_csv's encoding" }),
+        )
+      ).path,
       path,
     );
     paths.push(path);

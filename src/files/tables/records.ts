@@ -1,13 +1,14 @@
 import type { ColumnType } from '../../platform/columns/rule.ts';
+import type { EncodingOptions } from '../../platform/io/encoding.ts';
 import type { CsvDialect } from './csv-records.ts';
 import type { FixedLayout } from './fixed-layout.ts';
 import type { KnownHeader } from './header.ts';
 import type { MergedRange } from './merged.ts';
 import type { PlainLines, Row } from './rows.ts';
 
-export type RecordOptions = Pick<Partial<CsvDialect>, 'separator' | 'quote'> & {
-  /** The file's text encoding. Default: detected. */
-  readonly encoding?: string;
+type TextOptions = EncodingOptions & Pick<Partial<CsvDialect>, 'separator' | 'quote'>;
+
+export type RecordOptions = TextOptions & {
   /** A name, or a position from 1. Default: the sheet that was open when the workbook was saved. */
   readonly sheet?: string;
   /** The files to read from a zip archive: a name, a part of one, or a pattern. Default: all. */

@@ -52,6 +52,15 @@ describe('the next file', () => {
     expect(await t.rows('SELECT a, count(*) FROM o.text GROUP BY a')).toEqual([['€', 3]]);
   });
 
+  it('reads UTF-8 after an MS-DOS file, and MS-DOS again after that', async () => {
+    const dos = (id: number) => Buffer.from(`id;a\n${id};S\xc6o Jos\x82\n`, 'latin1');
+
+    await put('o.dos', dos(1), '--encoding', 'cp850');
+    await put('o.dos', 'id;a\n2;São José\n');
+    await put('o.dos', dos(3));
+    expect(await t.rows('SELECT a, count(*) FROM o.dos GROUP BY a')).toEqual([['São José', 3]]);
+  });
+
   it('widens numbers to numbers, and quarantines nothing', async () => {
     await put('o.wider', 'mes,retorno,valor\n12,1.25,1.25\n');
     const next = await put(

@@ -4,22 +4,7 @@ import { type DataFile, type InspectOptions, openTable } from '../../files/files
 import { flagOf, rememberedKeys } from '../../files/reader-options.ts';
 import { titleKey } from '../../platform/columns/names.ts';
 import { hasWord } from '../../platform/columns/vocabulary.ts';
-import { blocksOf, headOf } from '../../platform/io/source.ts';
-import { codeOf } from '../../shared/errors.ts';
 import type { Recipe } from './recipe.ts';
-
-const isUnicode = async (file: DataFile): Promise<boolean> => {
-  if (/^(fffe|feff)/.test((await headOf(file)).toString('hex', 0, 2))) return true;
-
-  const decoder = new TextDecoder('utf-8', { fatal: true });
-  try {
-    for await (const block of blocksOf(file)) decoder.decode(block, { stream: true });
-    return true;
-  } catch (error) {
-    if (codeOf(error) === 'ERR_ENCODING_INVALID_ENCODED_DATA') return false;
-    throw error;
-  }
-};
 
 /** The name of the sheet to read. The recipe's is required only if it was stated and there is a choice. */
 const sheetOf = async (file: DataFile, recipe: Recipe, stated: string | undefined) => {
@@ -48,8 +33,8 @@ export const optionsFor = async (
   if (stated.skipTotals) options.keepTotals = undefined;
   if (file.format.hasSheets) return { ...options, sheet: await sheetOf(file, recipe, stated.sheet) };
 
-  if (recipe.encoding && (/^utf/i.test(recipe.encoding) || (await isUnicode(file))))
-    options.encoding = stated.encoding;
+  options.encoding = stated.encoding;
+  options.storedEncoding = recipe.encoding;
 
   if (stated.separator === undefined && recipe.delimiter !== undefined) {
     await using table = await openTable(file, { ...options, separator: recipe.delimiter });

@@ -73,6 +73,19 @@ it.each([
   },
 );
 
+it('reads a file in the declared encoding, unless it is valid UTF-8', async () => {
+  const pipeline = carteira('dos', { encoding: 'cp850' });
+
+  for (const [written, encoding, contrato] of [
+    ['S\xc6o', 'latin1', 'São'],
+    ['José', 'utf8', 'José'],
+  ] as const) {
+    await writeFile(path, `${header}${written};1,00;1;05/03/2026\n`, encoding);
+    await run(pipeline);
+    expect(await rows('dos')).toEqual([[contrato, '1.00', '1', '2026-03-05']]);
+  }
+});
+
 it('rereads a changed file on the same day, even after an invalid version', async () => {
   const pipeline = carteira('changed');
   await writeFile(path, `${header}A-1;1,00;1;05/03/2026\n`);

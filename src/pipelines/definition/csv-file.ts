@@ -91,7 +91,10 @@ const sourceOf = (options: CsvFileOptions, silver: Silver | undefined): CustomSo
       throw new PaginationLostError(`${path} (${pathFrom}) changed while it was read`);
     const file = { name: `${path} (${pathFrom})`, path };
     const start = async (): Promise<Reading> => {
-      const { columns, reader } = await readColumns(file, { ...options, signal }, silver);
+      // The definition serves every file, so its encoding yields to valid UTF-8, as a recipe's does.
+      const { encoding: storedEncoding, ...others } = options;
+      const decoding = { storedEncoding, encodingOption: "csvFile's option encoding" };
+      const { columns, reader } = await readColumns(file, { ...others, ...decoding, signal }, silver);
       return { next: '', records: recordsOf(file, reader, columns, Number(skip)) };
     };
     const reading = previous && isContinued ? previous : await start();

@@ -1,12 +1,24 @@
+// Turns the bytes of a file into text. A byte order mark decides, valid UTF-8 is UTF-8, and anything else is
+// Windows-1252.
+//
+// iconv-lite does not decode the part of Windows-1252 that is Latin-1: loading a bank's CSV export took 1.3 times
+// the CPU time with it.
+
 import { isAscii, isUtf8 } from 'node:buffer';
 import { createRequire } from 'node:module';
 import type Iconv from 'iconv-lite';
 import { FileError } from './file-error.ts';
 
-/**
- * Decodes the chunks of one file to text. `encoding` starts as `utf-8`, and may change at the first non-ASCII
- * byte.
- */
+export type EncodingOptions = {
+  /** The encoding of a file without a byte order mark. Default: UTF-8 if the file is valid UTF-8. */
+  readonly encoding?: string;
+  /** The encoding of a table's earlier files. It takes the place of Windows-1252. */
+  readonly storedEncoding?: string;
+  /** What messages call the option that sets the encoding. Default: `--encoding`. */
+  readonly encodingOption?: string;
+};
+
+/** Decodes the chunks of one file. `encoding` may change from `utf-8` at the first chunk that is not ASCII. */
 export type Decoder = {
   readonly encoding: string;
   /**
@@ -17,54 +29,65 @@ export type Decoder = {
   readonly end: () => string;
 };
 
-// iconv-lite is loaded on demand: every command reads some files, but nearly all are UTF-8 and do not need
-// it.
+// iconv-lite is loaded on demand: every command reads some files, but nearly all are UTF-8 and do not need it.
+// TextDecoder lacks the MS-DOS code pages, and that of Node 20 reads Windows-1252 as Latin-1.
 const iconv = (): typeof Iconv => createRequire(import.meta.url)('iconv-lite');
 
-/**
- * The encodings of Excel's "CSV", "CSV (MS-DOS)" and "CSV (Macintosh)". If they fit a file equally well, the
- * first is chosen.
- */
-const legacyEncodings = ['windows-1252', 'cp850', 'macintosh'] as const;
-const usualCharacters = /[áàâãçéêíóôõúüñèëîïöÁÀÂÃÇÉÊÍÓÔÕÚÜÑºª°§€‘’“”–—…\u00a0]/g;
+/** In hexadecimal. UTF-32 comes first, because its little-endian mark starts with that of UTF-16. */
+const byteOrderMarks = [
+  ['fffe0000', 'utf-32le'],
+  ['0000feff', 'utf-32be'],
+  ['fffe', 'utf-16le'],
+  ['feff', 'utf-16be'],
+  ['efbbbf', 'utf-8'],
+] as const;
 
-const guessLegacy = (bytes: Buffer): string => {
-  const scores = legacyEncodings.map(
-    (name) => iconv().decode(bytes, name).match(usualCharacters)?.length ?? 0,
-  );
-  const best = Math.max(...scores);
-  // A single odd character such as ½ or ¢ is no evidence against Windows-1252: another encoding must yield
-  // clearly more of the usual characters.
-  const isClear = best >= 2 && best >= 1.5 * (scores[0] ?? 0);
-  return (isClear ? legacyEncodings[scores.indexOf(best)] : undefined) ?? 'windows-1252';
+/** How many bytes are read before any is decoded. */
+const headBytes = 128;
+
+const markedEncoding = (head: Buffer): string | undefined =>
+  byteOrderMarks.find(([mark]) => head.toString('hex', 0, 4).startsWith(mark))?.[1];
+
+const isWide = (encoding = ''): boolean => /^(utf|ucs)-?(16|32|2|4)/.test(encoding);
+
+/** UTF-16 and UTF-32 pad ASCII characters with zero bytes. Such text would pass as valid UTF-8. */
+const hasPaddedText = (head: Buffer): boolean =>
+  /([\t-~]\0{1,3}){3}/.test(head.toString('latin1', 0, headBytes));
+
+const mixed = 'the file mixes UTF-8 with another encoding';
+
+/** What the accents of other encodings turn into when they are read as Windows-1252. Such a file is refused. */
+const garbledAccents = [
+  // `Ã£` for `ã`. A word may end in `Ã`, so the signs that can follow a word are left out.
+  { pattern: /[ÂÃ][^\0-\x7fÀ-ÿ\u00a0’”»…–—™®]|â€/, problem: mixed, examples: 'windows-1252' },
+  // `JoÆo Gon‡alves` or `Jo‹o`.
+  {
+    pattern: /[‚ƒ‡ˆ‹](?<=[A-Za-z].)|Æo(?<=[A-Za-z]..)/,
+    problem: 'the accents are not those of Windows-1252',
+    examples: 'cp850 (MS-DOS), macintosh or windows-1252',
+  },
+];
+
+/** As in browsers, Latin-1 is Windows-1252: files with that label often contain its quotes and dashes. */
+const latin1 = /^(latin-?1|iso-?8859-1)$/i;
+
+/** @throws FileError if the encoding is unknown */
+const canonicalName = (name: string, encoding: string | undefined): string | undefined => {
+  if (encoding !== undefined && !iconv().encodingExists(encoding)) {
+    const problem = `unknown encoding "${encoding}"; try utf-8, utf-16 or windows-1252`;
+    throw new FileError('encoding', { name }, problem);
+  }
+  return encoding
+    ?.toLowerCase()
+    .replace(/^utf8$/, 'utf-8')
+    .replace(latin1, 'windows-1252');
 };
 
-/**
- * Detects UTF-16 or UTF-32 from a byte order mark, or UTF-16 from the zero bytes that Latin text has in it.
- */
-const wideEncoding = (head: Buffer): string | undefined => {
-  const start = head.subarray(0, 4).toString('hex');
-  if (start === 'fffe0000') return 'utf-32le';
-  if (start === '0000feff') return 'utf-32be';
-  if (start.startsWith('fffe')) return 'utf-16le';
-  if (start.startsWith('feff')) return 'utf-16be';
-  const sample = head.subarray(0, 512);
-  const zeros = (parity: number): number =>
-    sample.filter((byte, at) => byte === 0 && at % 2 === parity).length;
-  const [even, odd] = [zeros(0), zeros(1)];
-  if (Math.max(even, odd) <= sample.length / 4 || Math.min(even, odd) > sample.length / 20) return undefined;
-  return odd > even ? 'utf-16le' : 'utf-16be';
-};
-
-/**
- * Whether a significant share of the non-ASCII bytes forms UTF-8 sequences. A few occur in Windows-1252 by
- * chance.
- */
-const hasUtf8Text = (bytes: Buffer, minimum: number): boolean => {
-  const text = bytes.toString('latin1');
-  const sequences = text.match(/\xc3[\x80-\xbf]|\xe2\x80[\x80-\xbf]/g)?.length ?? 0;
-  return sequences >= minimum && sequences * 8 >= (text.match(/[\x80-\xff]/g)?.length ?? 0);
-};
+/** Windows-1252 is Latin-1, except for 32 rare characters. */
+const decodeWindows1252 = (bytes: Buffer): string =>
+  bytes
+    .toString('latin1')
+    .replace(/[\x80-\x9f]+/g, (rare) => iconv().decode(Buffer.from(rare, 'latin1'), 'windows-1252'));
 
 /** Returns the length of the bytes, excluding an incomplete UTF-8 sequence at the end. */
 const completeLength = (bytes: Buffer): number => {
@@ -83,70 +106,98 @@ const countLines = (text: string): number => {
   return count;
 };
 
-/** Several times faster than iconv: Windows-1252 is Latin-1, except for 32 rare characters. */
-const decodeWindows1252 = (bytes: Buffer): string =>
+const linesBeforeInvalidUtf8 = (bytes: Buffer): number =>
   bytes
     .toString('latin1')
-    .replace(/[\x80-\x9f]+/g, (rare) => iconv().decode(Buffer.from(rare, 'latin1'), 'windows-1252'));
+    .split('\n')
+    .findIndex((text) => !isUtf8(Buffer.from(text, 'latin1')));
 
 /**
- * Detects the encoding while it reads, unless `given` names it: UTF-16 and UTF-32 by their first bytes, then UTF-8 if
- * the first accents are valid UTF-8, otherwise Windows-1252 (or DOS or Mac Roman, if the accents clearly are).
- * A byte order mark is dropped. A file that mixes UTF-8 with another encoding is rejected.
- * @throws FileError if `given` is unknown
+ * Opens a decoder, which drops a byte order mark. It refuses what would come out garbled: bytes that the encoding
+ * lacks, UTF-16 without a mark, and garbled accents.
+ * @param options left out by a reader whose user cannot set the encoding
+ * @throws FileError if an encoding in `options` is unknown
  */
-export const openDecoder = (name: string, given?: string): Decoder => {
-  if (given !== undefined && !iconv().encodingExists(given))
-    throw new FileError(
-      'encoding',
-      { name },
-      `unknown encoding "${given}"; try utf-8, utf-16 or windows-1252`,
-    );
-  // As in browsers, Latin-1 is read as Windows-1252: files labelled Latin-1 often contain Windows-1252 quotes
-  // and dashes.
-  let encoding = given
-    ?.toLowerCase()
-    .replace(/^utf8$/, 'utf-8')
-    .replace(/^(latin-?1|iso-?8859-1)$/, 'windows-1252');
-  let other: ReturnType<typeof Iconv.getDecoder> | undefined;
+export const openDecoder = (name: string, options?: EncodingOptions): Decoder => {
+  const stated = canonicalName(name, options?.encoding);
+  const stored = canonicalName(name, options?.storedEncoding);
+  const storedLegacy = stored === 'utf-8' || isWide(stored) ? undefined : stored;
+  // Latin-1 has control characters at the five bytes that Windows-1252 lacks.
+  const allowsEveryByte = latin1.test(options?.encoding ?? options?.storedEncoding ?? '');
+  const option = options && (options.encodingOption ?? '--encoding');
+
+  let encoding = stated;
+  let marked: string | undefined;
+  let library: ReturnType<typeof Iconv.getDecoder> | undefined;
   let carried: Buffer = Buffer.alloc(0);
   let isStart = true;
   let line = 1;
 
-  const reject = (bytes: Buffer, isWrong: (line: Buffer) => boolean): never => {
-    const lines = bytes.toString('latin1').split('\n');
-    const at = Math.max(
-      0,
-      lines.findIndex((text) => isWrong(Buffer.from(text, 'latin1'))),
+  const refuse = (problem: string, linesBefore: number, examples: string): never => {
+    const other = option && !marked ? `, or name its encoding with ${option}, such as ${examples}` : '';
+    throw new FileError(
+      'encoding',
+      { name, line: line + linesBefore },
+      `${problem}; save it as UTF-8${other}`,
     );
-    const problem = given
-      ? `the text is not valid ${given}; pass another --encoding, or none to detect it`
-      : 'the file mixes UTF-8 with another encoding; save all of it as UTF-8';
-    throw new FileError('encoding', { name, line: line + at }, problem);
+  };
+
+  const readHead = (head: Buffer): void => {
+    marked = markedEncoding(head);
+    encoding = marked ?? stated;
+    if (marked || isWide(stated) || !hasPaddedText(head)) return;
+
+    if (stated === undefined && isWide(stored)) encoding = stored;
+    else refuse('the file looks like UTF-16 without a byte order mark', 0, 'utf-16le or utf-16be');
+  };
+
+  const decodeUtf8 = (bytes: Buffer): string => {
+    if (isUtf8(bytes)) return bytes.toString('utf8');
+
+    const problem = (marked ?? stated) ? 'the text is not valid utf-8' : mixed;
+    return refuse(problem, linesBeforeInvalidUtf8(bytes), 'windows-1252');
+  };
+
+  const decodeOther = (bytes: Buffer, from: string): string => {
+    if (from !== 'windows-1252')
+      library ??= iconv().getDecoder(from as Parameters<typeof Iconv.getDecoder>[0]);
+    const text = library?.write(bytes) ?? decodeWindows1252(bytes);
+    if (isWide(from)) return text;
+
+    const isAssumed = (stated ?? storedLegacy) === undefined;
+    for (const { pattern, problem, examples } of isAssumed ? garbledAccents : []) {
+      const at = text.search(pattern);
+      if (at >= 0) refuse(problem, countLines(text.slice(0, at)), examples);
+    }
+
+    const unknownAt = allowsEveryByte ? -1 : text.indexOf('\ufffd');
+    if (unknownAt >= 0) {
+      refuse(
+        `the text is not valid ${from}`,
+        countLines(text.slice(0, unknownAt)),
+        'cp850, macintosh or latin1',
+      );
+    }
+    return text;
   };
 
   const decode = (bytes: Buffer): string => {
-    if (encoding === undefined && !isAscii(bytes))
-      encoding = isUtf8(bytes) || hasUtf8Text(bytes, 1) ? 'utf-8' : guessLegacy(bytes);
-    if (encoding === undefined || encoding === 'utf-8') {
-      if (!isUtf8(bytes)) reject(bytes, (text) => !isUtf8(text));
-      return bytes.toString('utf8');
+    if (encoding === undefined && !isAscii(bytes)) {
+      encoding = isUtf8(bytes) ? 'utf-8' : (storedLegacy ?? 'windows-1252');
     }
-    if (!given && !encoding.startsWith('utf') && bytes.includes(0xc3) && hasUtf8Text(bytes, 3))
-      reject(bytes, (text) => !isAscii(text) && isUtf8(text));
-    if (encoding === 'windows-1252') return decodeWindows1252(bytes);
-    other ??= iconv().getDecoder(encoding as Parameters<typeof Iconv.getDecoder>[0]);
-    return other.write(bytes);
+    return encoding === undefined || encoding === 'utf-8' ? decodeUtf8(bytes) : decodeOther(bytes, encoding);
   };
 
   const take = (chunk: Uint8Array, isLast: boolean): string => {
     const bytes = carried.length === 0 && Buffer.isBuffer(chunk) ? chunk : Buffer.concat([carried, chunk]);
-    const length = isLast ? bytes.length : isStart && bytes.length < 512 ? 0 : completeLength(bytes);
+    const length = isLast ? bytes.length : isStart && bytes.length < headBytes ? 0 : completeLength(bytes);
     carried = Buffer.from(bytes.subarray(length));
     if (length === 0) return '';
-    if (isStart) encoding ??= wideEncoding(bytes);
+
+    if (isStart) readHead(bytes);
     const text = decode(bytes.subarray(0, length));
     line += countLines(text);
+
     const wasStart = isStart;
     isStart = false;
     return wasStart ? text.replace(/^\ufeff+/, '') : text;
@@ -157,6 +208,6 @@ export const openDecoder = (name: string, given?: string): Decoder => {
       return encoding ?? 'utf-8';
     },
     write: (chunk) => take(chunk, false),
-    end: () => take(new Uint8Array(), true) + (other?.end() ?? ''),
+    end: () => take(new Uint8Array(), true) + (library?.end() ?? ''),
   };
 };

@@ -1,4 +1,4 @@
-import { openDecoder } from './encoding.ts';
+import { type EncodingOptions, openDecoder } from './encoding.ts';
 import { FileError } from './file-error.ts';
 import { chunksOf } from './source.ts';
 
@@ -6,13 +6,13 @@ import { chunksOf } from './source.ts';
 export const maxTextBytes = 16 * 1024 * 1024;
 
 /**
- * The text of a file that a person saved: UTF-8 or UTF-16, with or without a byte order mark, or Windows-1252.
+ * The text of a file that a person saved: UTF-8, UTF-16 with a byte order mark, or Windows-1252.
  * A carriage return without a line feed becomes a line feed. `name` appears in messages.
- * @throws FileError if the file mixes encodings
+ * @throws FileError if the bytes cannot be decoded
  */
 export const decodeText = (bytes: Uint8Array, name: string): string => decodeWithEncoding(bytes, name).text;
 
-/** `decodeText`, with the encoding that it detected. @throws FileError */
+/** `decodeText`, with the encoding that it used. @throws FileError */
 export const decodeWithEncoding = (bytes: Uint8Array, name: string): { text: string; encoding: string } => {
   const decoder = openDecoder(name);
   const text = (decoder.write(bytes) + decoder.end()).replace(/\r(?!\n)/g, '\n');
@@ -40,13 +40,13 @@ export const readTextStream = async (chunks: AsyncIterable<Uint8Array>, name: st
 export const readTextFile = (path: string): Promise<string> =>
   readTextStream(chunksOf({ name: path, path }), path);
 
-/** A stream of text in any supported encoding, or in the given one, as UTF-8 without a byte order mark. @throws FileError */
+/** A stream of text as UTF-8 without a byte order mark. @throws FileError */
 export async function* asUtf8(
   chunks: AsyncIterable<Uint8Array>,
   name: string,
-  encoding?: string,
+  options?: EncodingOptions,
 ): AsyncGenerator<Buffer> {
-  const decoder = openDecoder(name, encoding);
+  const decoder = openDecoder(name, options);
   for await (const chunk of chunks) yield Buffer.from(decoder.write(chunk));
   yield Buffer.from(decoder.end());
 }

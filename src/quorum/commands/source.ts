@@ -30,7 +30,7 @@ export const refuseUnreadable = (error: unknown, file: string | undefined): neve
 
 /**
  * The whole text of a file or of standard input.
- * @throws ExpectedError when it cannot be read or mixes encodings.
+ * @throws ExpectedError when it cannot be read or decoded.
  */
 export const readSource = async (
   context: Pick<CliContext, 'stdin'>,
@@ -44,7 +44,7 @@ export const readSource = async (
 /**
  * The lines of a file or of standard input, without blank ones, each with its number from 1. One line is held
  * at a time.
- * @throws ExpectedError when it cannot be read or mixes encodings.
+ * @throws ExpectedError when it cannot be read or decoded.
  */
 export async function* readLines(
   context: Pick<CliContext, 'stdin'>,

@@ -5,6 +5,7 @@ import { type CliContext, write } from '../../platform/cli/context.ts';
 import { effect } from '../../platform/cli/effects.ts';
 import { jsonOption } from '../../platform/cli/json-option.ts';
 import { ExpectedError } from '../../platform/errors.ts';
+import { decodeText } from '../../platform/io/text-file.ts';
 import { isZip } from '../../platform/io/zip.ts';
 import {
   loadSigningKeys,
@@ -108,17 +109,11 @@ const readOrder = (text: string, file: string): z.output<typeof orderSchema> => 
   );
 };
 
-/** PowerShell's `>` writes UTF-16 with a byte order mark; `TextDecoder` drops the mark. */
-const textOf = (bytes: Buffer): string => {
-  const encodings: Record<string, string> = { fffe: 'utf-16le', feff: 'utf-16be' };
-  return new TextDecoder(encodings[bytes.toString('hex', 0, 2)]).decode(bytes).trim();
-};
-
 const verifyFile = async (context: CliContext, file: string, options: Options): Promise<Result> => {
   const bytes = await readBytes(context, file);
   const isPdf = bytes.toString('latin1', 0, 5) === '%PDF-';
   const isDocument = isPdf || isZip(bytes);
-  const text = isDocument ? '' : textOf(bytes);
+  const text = isDocument ? '' : decodeText(bytes, nameOf(file)).trim();
   if (isDocument || (text.startsWith('{') && options.input === undefined)) {
     if (options.input !== undefined)
       throw new ExpectedError(`${nameOf(file)} contains its own input: --input is only for a JWS`);

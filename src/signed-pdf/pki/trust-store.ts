@@ -2,6 +2,7 @@ import { readdir, stat } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { ExpectedError } from '../../platform/errors.ts';
 import { chunksOf, type Source } from '../../platform/io/source.ts';
+import { decodeText } from '../../platform/io/text-file.ts';
 import { isZip, openZip } from '../../platform/io/zip.ts';
 import { messageOf } from '../../shared/errors.ts';
 import type { TrustStore } from '../contract.ts';
@@ -23,10 +24,13 @@ type Found = {
 
 const refused = (problem: string): ExpectedError => new ExpectedError(`SIGNATURE_TRUST: ${problem}`);
 
-/** Decodes text as UTF-8, or as UTF-16 if it has that byte order mark, as files from PowerShell do. */
+/** A file that is not text has no PEM or base64 in it. */
 const textOf = (bytes: Buffer): string => {
-  const encodings: Record<string, string> = { fffe: 'utf-16le', feff: 'utf-16be' };
-  return new TextDecoder(encodings[bytes.toString('hex', 0, 2)]).decode(bytes);
+  try {
+    return decodeText(bytes, 'the file');
+  } catch {
+    return '';
+  }
 };
 
 /** The DER values of a file that is DER, PEM or bare base64. A PEM block that is cut off gives an unreadable value. */
