@@ -143,6 +143,23 @@ CREATE TABLE analysed_releases (
   PRIMARY KEY (release)
 );
 
+-- src/orders: What each order takes from the ceilings of its company's approvals.
+CREATE TABLE approval_uses (
+  envelope_id text NOT NULL,
+  company text NOT NULL,
+  fact text NOT NULL,
+  power text NOT NULL,
+  contract_id text,
+  amount_cents bigint NOT NULL,
+  used_at timestamp with time zone NOT NULL,
+  PRIMARY KEY (envelope_id, company, fact, power)
+);
+CREATE INDEX approval_uses_by_company ON approval_uses USING btree (company);
+CREATE TRIGGER journal_delete AFTER DELETE ON approval_uses REFERENCING OLD TABLE AS changed FOR EACH STATEMENT EXECUTE FUNCTION journal_approval_uses();
+CREATE TRIGGER journal_insert AFTER INSERT ON approval_uses REFERENCING NEW TABLE AS changed FOR EACH STATEMENT EXECUTE FUNCTION journal_approval_uses();
+CREATE TRIGGER journal_update AFTER UPDATE ON approval_uses REFERENCING NEW TABLE AS changed FOR EACH STATEMENT EXECUTE FUNCTION journal_approval_uses();
+CREATE TRIGGER recheck_waiting_orders AFTER DELETE ON approval_uses FOR EACH ROW EXECUTE FUNCTION recheck_after_approval_use();
+
 -- src/archive: Each area's own archiving rules and legal hold.
 CREATE TABLE archive_areas (
   area_id text NOT NULL,
@@ -783,6 +800,7 @@ CREATE TABLE eventos_envelope (
 );
 CREATE TRIGGER journal AFTER INSERT ON eventos_envelope FOR EACH ROW WHEN (new.tipo_evento = ANY (ARRAY['signed'::text, 'withdrawn'::text, 'not_signed'::text, 'expired'::text, 'cancelled'::text])) EXECUTE FUNCTION journal_ending();
 CREATE TRIGGER journal_extension AFTER INSERT ON eventos_envelope FOR EACH ROW WHEN (new.tipo_evento = 'extended'::text) EXECUTE FUNCTION journal_extension();
+CREATE TRIGGER release_approval_uses AFTER INSERT ON eventos_envelope FOR EACH ROW WHEN (new.tipo_evento = ANY (ARRAY['withdrawn'::text, 'not_signed'::text, 'expired'::text])) EXECUTE FUNCTION release_approval_uses();
 
 -- src/orders: The partners' responses on which an order was decided.
 CREATE TABLE evidencias (
@@ -1804,6 +1822,14 @@ CREATE TABLE review_owners (
   FOREIGN KEY (envelope_id) REFERENCES envelopes(envelope_id) ON DELETE CASCADE
 );
 
+-- src/orders: What an order could ask a reviewer when it began to wait.
+CREATE TABLE review_subjects (
+  envelope_id text NOT NULL,
+  subjects text[] NOT NULL,
+  PRIMARY KEY (envelope_id),
+  FOREIGN KEY (envelope_id) REFERENCES envelopes(envelope_id) ON DELETE CASCADE
+);
+
 -- src/orders: Reviewers' answers to an order's questions.
 CREATE TABLE revisoes (
   revisao_id text NOT NULL,
@@ -2662,6 +2688,18 @@ BEGIN
   RETURN NULL;
 END $function$;
 
+CREATE OR REPLACE FUNCTION public.journal_approval_uses()
+ RETURNS trigger
+ LANGUAGE plpgsql
+AS $function$
+BEGIN
+  INSERT INTO journal_entries (kind, body)
+  SELECT 'desk.approval-uses', jsonb_build_object('orders', jsonb_object_agg(
+    c.envelope_id, ARRAY(SELECT to_jsonb(u) FROM approval_uses u WHERE u.envelope_id = c.envelope_id)))
+  FROM (SELECT DISTINCT envelope_id FROM changed) c HAVING count(*) > 0;
+  RETURN NULL;
+END $function$;
+
 CREATE OR REPLACE FUNCTION public.journal_champion()
  RETURNS trigger
  LANGUAGE plpgsql
@@ -2960,14 +2998,31 @@ BEGIN
 END
 $function$;
 
+CREATE OR REPLACE FUNCTION public.recheck_after_approval_use()
+ RETURNS trigger
+ LANGUAGE plpgsql
+AS $function$
+BEGIN
+  INSERT INTO reconferencias (envelope_id, mudou)
+  SELECT envelope_id, true FROM envelopes e
+  WHERE motivo_espera IS NOT NULL AND envelope_id <> OLD.envelope_id AND EXISTS (
+    SELECT FROM (SELECT documento FROM partes p WHERE p.envelope_id = e.envelope_id
+      UNION ALL SELECT documento FROM participantes q WHERE q.envelope_id = e.envelope_id) involved
+    WHERE left(documento, 8) = left(OLD.company, 8))
+  ORDER BY envelope_id
+  ON CONFLICT (envelope_id) DO UPDATE SET mudou = true, marcada_em = excluded.marcada_em, tentar_em = excluded.tentar_em;
+  RETURN NULL;
+END $function$;
+
 CREATE OR REPLACE FUNCTION public.recheck_awaiting_orders()
  RETURNS trigger
  LANGUAGE plpgsql
 AS $function$
 BEGIN
   UPDATE reconferencias SET tentar_em = now(), marcada_em = clock_timestamp() WHERE envelope_id IN (
-    SELECT envelope_id FROM reconferencias r JOIN envelopes e USING (envelope_id)
-    WHERE e.parametros ? 'awaitPendingChanges' AND e.decidido_em IS NOT NULL FOR UPDATE OF r SKIP LOCKED);
+    SELECT envelope_id FROM reconferencias r
+    WHERE EXISTS (SELECT FROM assinaturas a WHERE a.envelope_id = r.envelope_id AND a.motivo_recusa = 'unconfirmed')
+    FOR UPDATE SKIP LOCKED);
   RETURN NULL;
 END $function$;
 
@@ -2979,6 +3034,15 @@ BEGIN
   RAISE EXCEPTION 'table % is append-only', TG_TABLE_NAME USING ERRCODE = 'insufficient_privilege';
 END
 $function$;
+
+CREATE OR REPLACE FUNCTION public.release_approval_uses()
+ RETURNS trigger
+ LANGUAGE plpgsql
+AS $function$
+BEGIN
+  DELETE FROM approval_uses WHERE envelope_id = NEW.envelope_id;
+  RETURN NULL;
+END $function$;
 
 CREATE OR REPLACE FUNCTION public.release_signed_paper()
  RETURNS trigger

@@ -131,6 +131,7 @@ export const fullCompany: MandateCompany = {
       fact: 'ata',
       holds: false,
       upTo: '5.00',
+      perOrder: true,
       ...term,
       powers: ['open_account'],
       contract: 'CT-1',

@@ -86,6 +86,7 @@ models:
   revisoes_decisao: Reviews of credit decisions by a person.
 
 orders:
+  approval_uses: What each order takes from the ceilings of its company's approvals.
   areas: The bank's departments that place orders.
   assinaturas: Reported signatures, and why one does not count.
   documentos_assinados: The result of checking each signed PDF when it arrived.
@@ -106,6 +107,7 @@ orders:
   plataformas: The platforms from which orders come.
   reconferencias: Orders that await a recheck.
   review_owners: Who has taken an order's review.
+  review_subjects: What an order could ask a reviewer when it began to wait.
   revisoes: Reviewers' answers to an order's questions.
   status_envelope: The statuses of orders, with their descriptions.
   usos_de_limite: What each order uses of its signers' limits per period.

@@ -3106,6 +3106,7 @@ export type MandateApproval = {
   fact: string;
   holds?: boolean;
   upTo?: string;
+  perOrder?: boolean;
   from?: string;
   until?: string;
   powers?: string[];

@@ -49,6 +49,8 @@
     eventos_envelope: { order: envelope_id, erased: autor detalhe, plain: envelope_id tipo_evento }
     usos_de_limite: { order: envelope_id, erased: empresa, plain: envelope_id pessoa_id poder outro_poder poderes canal produto }
     mensagens: { order: envelope_id, erased: corpo, plain: mensagem_id area_id envelope_id tipo }
+    approval_uses: { kept: company contract_id, plain: envelope_id fact power }
+    review_subjects: { plain: envelope_id subjects }
     lost_limit_uses: { kept: empresa, plain: envelope_id pessoa_id poder outro_poder poderes canal produto }
     reconferencias: { plain: envelope_id }
     versions_before_orders: { plain: envelope_id }

@@ -215,7 +215,12 @@ export type ApprovalTerms = {
  */
 export type Approval = ApprovalTerms &
   (
-    | { fact: string; holds: boolean }
+    | {
+        fact: string;
+        holds: boolean;
+        /** Set if `maxCents` is the total of all orders that rest on it: whose approval it is, and its own name for the fact. */
+        sharedCeiling?: { company: string; fact: string };
+      }
     | {
         settlement: unknown;
         review: string;

@@ -295,7 +295,7 @@ const newInputSchema = (version: 1 | 2 | 3) => {
     );
 
   return z.strictObject({
-    version: second(z.literal([2, 3]), 'Contract version. Default: 1.'),
+    version: second(z.literal([2, 3]), 'Contract version. Default: 2, or 3 if a membership has a `source`.'),
     at: instant.describe('The time to decide for (RFC 3339).'),
     act: z
       .strictObject({

@@ -1,7 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { decide } from './engine/engine.ts';
-import { parseInput } from './input/parse.ts';
+import { decide, parseInput } from '../library/quorum.ts';
 
 const document = readFileSync(new URL('../../examples/quorum/README.md', import.meta.url), 'utf8');
 

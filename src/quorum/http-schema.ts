@@ -20,7 +20,7 @@ export const decisionExample = {
   stableUntil: null,
   inputHash: `sha256:${'0123456789abcdef'.repeat(4)}`,
   inexact: [],
-  engineVersion: '1',
+  engineVersion: '2',
 };
 
 /** Example case for the OpenAPI document. */

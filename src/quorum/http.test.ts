@@ -7,16 +7,15 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { largeCase } from '../../test/quorum/large-case.ts';
 import { newRandom } from '../../test/quorum/random.ts';
+import { decide, parseInput } from '../library/quorum.ts';
 import type { App } from '../platform/http/app.ts';
 import { openHttp } from '../platform/http/server.ts';
 import { silentLog } from '../platform/log.ts';
 import { openMetrics } from '../platform/metrics.ts';
 import { loadSigningKeys, publicJwks, rotateSigningKeys } from '../platform/security/signing-keys.ts';
 import { canonicalJson } from '../shared/canonical-json.ts';
-import { decide } from './engine/engine.ts';
 import { quorumRoutes } from './http.ts';
 import { decisionBodySchema, decisionResponseSchema } from './http-schema.ts';
-import { parseInput } from './input/parse.ts';
 import { openDecisions } from './threads/decision-threads.ts';
 
 const examples = new URL('../../test/fixtures/quorum/explain/', import.meta.url);

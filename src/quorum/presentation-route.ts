@@ -6,7 +6,7 @@ import { principalOf, type Routes, whileConnected } from '../platform/http/serve
 import { languages } from './explain/explain.ts';
 import { presentationSchema } from './explain/presentation-schema.ts';
 import { inputExample } from './http-schema.ts';
-import { parseInput } from './input/parse.ts';
+import { parseCase, stamped } from './new-case.ts';
 import type { Decisions } from './threads/decision-threads.ts';
 
 const bodySchema = z
@@ -37,8 +37,8 @@ export const presentationRoute =
         const { input, names, language = 'pt-BR' } = request.body;
         const client = callerKey(principalOf(request));
         const signal = whileConnected(reply);
-        const parsed = parseInput(input);
-        const decided = parsed.ok && (await decisions.decide(client, parsed.input, signal));
+        const parsed = parseCase(input);
+        const decided = parsed.ok && (await decisions.decide(client, stamped(parsed.input), signal));
         if (decided) return decisions.present(client, { ...decided, names, language }, signal);
         const violations = parsed.ok
           ? []

@@ -26,6 +26,10 @@ const addedColumns = [
   { table: 'lost_limit_uses', column: 'poderes', value: 'NULL::text[]' },
 ];
 
+/** Only the upgrade finds what orders have taken from approvals' ceilings, so before it there are no uses. */
+const noApprovalUses = `CREATE TEMP VIEW approval_uses (envelope_id, company, fact, power, contract_id, amount_cents, used_at) AS
+  SELECT '', '', '', '', '', 0::bigint, now() WHERE false`;
+
 /** Returns the tables and columns of the database, as `table` and `table.column`. */
 const readSchema = async (db: Pool): Promise<Set<string>> => {
   const { rows } = await db.query<{ table: string; column: string }>(
@@ -46,6 +50,7 @@ const openReadOnly = (url: string, schema: ReadonlySet<string>): Pool => {
       ({ table, column, value }) =>
         `CREATE TEMP VIEW ${table} AS SELECT *, ${value} AS ${column} FROM ${table}`,
     );
+  if (!schema.has('approval_uses')) views.push(noApprovalUses);
   const setUp = [...views, 'SET default_transaction_read_only = on'].join('; ');
 
   return openPool({ url, max: 4, setUp });

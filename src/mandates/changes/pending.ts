@@ -57,7 +57,8 @@ export const readPendingChanges = async (db: Db, names: readonly string[]): Prom
     const records = (await rebase(db, proposed)) ?? proposed;
     const companies = records.flatMap((record) => {
       const content = grantsIn(record);
-      return content ? { ...record, content } : [];
+      const person = record.kind === 'people' ? record.content : undefined;
+      return content ? { ...record, content, ...(person && { person }) } : [];
     });
 
     changes.push({

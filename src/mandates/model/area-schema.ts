@@ -54,7 +54,7 @@ export const areaSchema = z
       .boolean()
       .optional()
       .describe(
-        "A signature is `unconfirmed` while a proposed change would take its signer's power. Default: false.",
+        "A signature is `unconfirmed` while a proposed change would take its signer's power, even with effect from after the signature. Default: false.",
       ),
     draftRetentionDays: days.optional(),
     evidenceRetentionDays: days.optional(),

@@ -1,6 +1,7 @@
 import type { Approval } from '../../partners/contract.ts';
 import type { Fact, Group, Membership, Restriction, Rule } from '../../quorum/contract.ts';
 import { formatApprovalId, namesIn } from '../../quorum/quorum.ts';
+import { headOfficeOf } from '../../shared/cpf-cnpj.ts';
 import { headOfficeVersionOf, isOfHeadOffice } from './branches.ts';
 import { firstAttorneyOf } from './clauses/counted-people.ts';
 import { delegatedRules } from './clauses/delegation.ts';
@@ -32,6 +33,7 @@ import {
 } from './reading/implied-acts.ts';
 import { readRules } from './reading/read-rules.ts';
 import { isEverInForce, type Stated } from './reading/wording.ts';
+import type { MandateApproval } from './schema.ts';
 import { type Company, type Instrument, isExplicit, type Path } from './schema.ts';
 
 /** Where in the record the parts of a compiled mandate come from. */
@@ -263,6 +265,12 @@ const addImplyingActs = (powers: readonly string[], implied: readonly ImpliedAct
   return [...powers, ...unconditional.map(({ act }) => act)];
 };
 
+const sharedCeilingOf = ({ cnpj }: Company, approval: MandateApproval) => {
+  const { fact, upTo, holds = true, perOrder } = approval;
+  const company = isOfHeadOffice(approval) ? headOfficeOf(cnpj) : cnpj;
+  return holds && upTo !== undefined && !perOrder ? { sharedCeiling: { company, fact } } : {};
+};
+
 /**
  * Converts the approvals in a company's record, such as board decisions, for the quorum engine. Their ids
  * include the record's version, so that a quorum decision can be traced to that version.
@@ -277,6 +285,7 @@ export const approvalsOf = (
     holds: approval.holds ?? true,
     powers: approval.powers ? addImplyingActs(approval.powers, implied) : null,
     maxCents: approval.upTo === undefined ? null : centsOf(approval.upTo),
+    ...sharedCeilingOf(company, approval),
     contractId: approval.contract ?? null,
     areaId: null,
     ...validityOf(termOf(company, approval)),

@@ -252,7 +252,11 @@ const approvalSchema = z
   .strictObject({
     fact: text(100),
     holds: z.boolean().optional().describe('false: the approval was refused.'),
-    upTo: amount.optional(),
+    upTo: amount.optional().describe('The ceiling, in reais, of all the orders that rest on it together.'),
+    perOrder: z
+      .boolean()
+      .optional()
+      .describe('true: `upTo` is the ceiling of each order, not of their total.'),
     ...term,
     powers: keys.optional(),
     contract: text(64).optional(),

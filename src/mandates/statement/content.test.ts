@@ -84,7 +84,8 @@ it.each<[object, string]>([
 
 it.each<[object, string]>([
   [{ holds: false }, 'Negada, qualquer valor'],
-  [{ upTo: '10.00', contract: 'C1' }, 'Concedida, até R$ 10,00 por ordem, contrato C1'],
+  [{ upTo: '10.00', contract: 'C1' }, 'Concedida, até R$ 10,00 no total, contrato C1'],
+  [{ upTo: '10.00', perOrder: true }, 'Concedida, até R$ 10,00 por ordem'],
   [{ until: '2026-06-14' }, 'Vencido'],
 ])(
   'a statement of signing powers describes in Portuguese the status and limits of a board approval with the fields %j',

@@ -91,7 +91,9 @@ export const approvalScopeWords = (
 ): string =>
   sentence([
     approval.holds === false ? 'negada' : 'concedida',
-    approval.upTo ? `até ${reais(approval.upTo)} por ordem` : 'qualquer valor',
+    approval.upTo
+      ? `até ${reais(approval.upTo)} ${approval.perOrder || approval.holds === false ? 'por ordem' : 'no total'}`
+      : 'qualquer valor',
     ...scopeWords(approval, names),
     approval.contract && `contrato ${approval.contract}`,
   ]);

@@ -9,6 +9,8 @@ import type { PersonIds } from '../../platform/privacy/person-ids.ts';
 import type { SigningKeys } from '../../platform/security/signing-keys.ts';
 import { DecisionFailure, type Decisions } from '../../quorum/quorum.ts';
 import { newId } from '../../shared/ids.ts';
+import { type ApprovalUse, approvingCompanies } from '../decide/approval-ceilings.ts';
+import { approvalUsesOfDecision } from '../decide/approval-charges.ts';
 import { certify } from '../decide/certify.ts';
 import { decideOrder, UndecidableOrder } from '../decide/decision.ts';
 import type { EvidenceItem, OrderFacts } from '../decide/facts.ts';
@@ -17,6 +19,7 @@ import { limitedCompanies } from '../decide/period-limits.ts';
 import type { OrderMessage } from '../lifecycle/messages.ts';
 import { type OpenOrder, type OrderDecision, secondsToNextAttempt } from '../model.ts';
 import type { DecidedOrder } from '../order-metrics.ts';
+import { readApprovalUses, setApprovalUses } from '../store/approval-uses.ts';
 import { insertEvidence } from '../store/evidence.ts';
 import { insertCharges, lockLimits, readUses } from '../store/limits.ts';
 import {
@@ -34,6 +37,7 @@ import {
   writeOutcome,
   writeOutcomeInBatch,
 } from '../store/outcome.ts';
+import { rememberSubjects } from '../store/review-subjects.ts';
 import { lastWaitCause, recordPartnerError } from '../store/timeline.ts';
 import {
   type CurrentArea,
@@ -157,14 +161,17 @@ export const assemble = async (
     );
   }
 
+  const approving = approvingCompanies(facts, order.request);
   const decide = async (tx: Tx | null): Promise<Ended | null> => {
     const at = deps.clock();
-    if (refusal) return finalizeOrder(deps, { order, reviews, decision: refusal, facts, at, requestId, tx });
+    if (refusal)
+      return finalizeOrder(deps, { order, reviews, decision: refusal, facts, shares: [], at, requestId, tx });
 
     const uses = tx ? await readUses(tx, facts, { at, idOf: deps.idOf, orderKey }) : [];
+    const approvalUses = tx ? await readApprovalUses(tx, approving) : [];
     const byPowers = await decideOrder(
       { decisions: deps.decisions, client: order.areaId, signal },
-      { ...order, facts, settlements, uses, at, idOf: deps.idOf },
+      { ...order, facts, settlements, uses, approvalUses, at, idOf: deps.idOf },
     ).catch((error: unknown) => {
       if (at < order.decideBy || !isPermanent(error)) throw error;
 
@@ -177,14 +184,16 @@ export const assemble = async (
     await deps.reached?.('decided');
 
     const decision = unlessAreaUnknown(byPowers, area);
-    const decided = { order, reviews, decision, facts, at, requestId, tx };
+    const shares =
+      approving.length > 0 ? approvalUsesOfDecision({ ...order, approvalUses }, facts, decision) : [];
+    const decided = { order, reviews, decision, facts, shares, at, requestId, tx };
     const mayWait = decision.verdict === 'undetermined' && at < order.decideBy;
     return mayWait ? waitForMore(deps, decided) : finalizeOrder(deps, decided);
   };
 
-  // If a company has limits on the amount signed per period, its orders are decided one at a time, so that
-  // each counts the amounts of the previous ones.
-  const companies = limitedCompanies(facts);
+  // If a company has limits on the amount signed per period or under an approval, its orders are decided one at a
+  // time, so that each counts the amounts of the previous ones.
+  const companies = [...limitedCompanies(facts), ...approving];
   const ended =
     companies.length === 0
       ? await decide(null)
@@ -270,6 +279,8 @@ type Decided = {
   reviews: LoadedOrder['reviews'];
   decision: OrderDecision;
   facts: OrderFacts;
+  /** What the order takes from approvals' ceilings, if it has a quorum. */
+  shares: readonly ApprovalUse[];
   at: Date;
   requestId: string;
   /** The transaction in which the order was decided, or null if the decision did not need one. */
@@ -295,7 +306,7 @@ const describeDeliveries = ({ orderKey, areaId, request }: OpenOrder, { id }: Or
  */
 const waitForMore = async (
   deps: AssemblyDeps,
-  { order, decision, facts, at, requestId, tx: open }: Decided,
+  { order, reviews, decision, facts, at, requestId, tx: open }: Decided,
 ): Promise<null> => {
   const wait = decision.wait;
   if (!wait) throw new Error(`order ${order.orderKey} is undetermined but has no wait reason`);
@@ -307,6 +318,8 @@ const waitForMore = async (
     const isNew = current.wait !== wait.reason || wait.cause !== (await lastWaitCause(tx, order.orderKey));
     const effects = effectsOf(current, { type: 'waiting', wait, isNew, decideBy: order.decideBy }, at);
 
+    // The order may have begun to wait before its subjects were recorded.
+    if (current.wait === 'needs_review' && reviews.length === 0) await rememberSubjects(tx, order.orderKey);
     await deleteParties(tx, order.orderKey);
     const written = await writeOutcome(tx, {
       orderKey: order.orderKey,
@@ -321,7 +334,7 @@ const waitForMore = async (
     if (!written) return;
 
     if (effects.message) await planDeliveries(deps, tx, describeDeliveries(order, effects.message));
-    if (wait.reason !== 'waiting_partner') return;
+    if (wait.reason !== 'waiting_partner') return rememberSubjects(tx, order.orderKey);
 
     await recordPartnerError(tx, order.orderKey, error ?? wait);
 
@@ -342,7 +355,7 @@ const waitForMore = async (
  */
 const finalizeOrder = async (
   deps: AssemblyDeps,
-  { order, reviews, decision, facts, at, requestId, tx: open }: Decided,
+  { order, reviews, decision, facts, shares, at, requestId, tx: open }: Decided,
 ): Promise<Ended | null> => {
   const { orderKey, areaId } = order;
   const { tracksSignatures } = order.terms;
@@ -368,6 +381,7 @@ const finalizeOrder = async (
 
     if (open && outcome.status === 'completed') {
       await insertCharges(tx, orderKey, chargesOfDecision({ facts, decision, at }), 'keep');
+      if (shares.length > 0) await setApprovalUses(tx, orderKey, shares);
     }
     await planDeliveries(deps, tx, deliveries);
     await deps.reached?.('outcome-written');

@@ -13,6 +13,7 @@ import {
   type PartyDecision,
 } from '../model.ts';
 import type { OrderRequest } from '../request/request.ts';
+import type { ApprovalUse } from './approval-ceilings.ts';
 import type { OrderFacts, PartyFacts, PartyPowers } from './facts.ts';
 import { withJointSigners } from './joint-signers.ts';
 import { actTerms } from './party-act.ts';
@@ -31,6 +32,8 @@ type DecisionFacts = {
   settlements: readonly BoundResolution[];
   /** How much has been used so far of the limits on the amount that may be signed per period. */
   uses: readonly LimitUse[];
+  /** What orders have taken from the ceilings of the approvals that this one may rest on. */
+  approvalUses?: readonly ApprovalUse[] | undefined;
   at: Date;
   idOf: PersonIds;
   declined?: readonly string[] | undefined;

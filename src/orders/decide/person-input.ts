@@ -61,9 +61,7 @@ export const personInput = (
   });
 
   const withAnswers = (given: QuorumInput): QuorumInput => {
-    const open: QuorumInput = declared
-      ? { ...given, version: given.version ?? 2, facts: [...(given.facts ?? []), declared.fact] }
-      : given;
+    const open: QuorumInput = declared ? { ...given, facts: [...(given.facts ?? []), declared.fact] } : given;
     const answered = reuseAnswers(
       reused.reduce(withApprovalUsed, applyResolutions(open, own)),
       approvals,

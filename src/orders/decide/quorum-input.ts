@@ -16,6 +16,7 @@ import type {
 import { isDocumentNumber, namesIn } from '../../quorum/quorum.ts';
 import type { OrderParty, OrderTerms } from '../model.ts';
 import type { Act } from '../request/request.ts';
+import { type ApprovalUse, approvalsOfParty } from './approval-ceilings.ts';
 import type { OrderFacts, PartyPowers } from './facts.ts';
 import { partyPower, withGuarantorDoubt, withKnownDebtor, withMissingAmountOpen } from './party-act.ts';
 import { grantorsOf, type LimitUse, withUse } from './period-limits.ts';
@@ -32,6 +33,7 @@ export type InputFacts = {
   settlements: readonly BoundResolution[];
   /** Usage of period limits so far. */
   uses: readonly LimitUse[];
+  approvalUses?: readonly ApprovalUse[] | undefined;
   idOf: PersonIds;
   /** Approvals stored in Lastro for this party. */
   approvals?: readonly Approval[] | undefined;
@@ -51,9 +53,7 @@ export const partyName = (party: OrderParty): string =>
 
 /** Returns the engine input fields shared by all parties of an order. */
 export const inputBase = ({ orderKey, request, terms, party, at, idOf }: InputFacts) => ({
-  // Signing rules declared in the request (`signing`) use version 1 of the engine's contract unless they
-  // state another.
-  ...(terms.consultsPowers || request.openAmount ? { version: 2 as const } : {}),
+  version: 2 as const,
   at: at.toISOString(),
   act: {
     power: request.power,
@@ -104,7 +104,9 @@ export const companyInput = (
       );
     });
   const conditions = factsOf(powers);
-  const base = inputBase(facts);
+  const { version: usual, ...base } = inputBase(facts);
+  // Stored rules that an order declared without a version are of version 1.
+  const version = powers.version ?? (terms.consultsPowers || request.openAmount ? usual : undefined);
   const open: QuorumInput = {
     ...base,
     context: {
@@ -118,7 +120,7 @@ export const companyInput = (
       ...(powers.isUnknown && { unknownCompany: true }),
       ...(powers.permittedAct && { permittedAct: powers.permittedAct }),
     },
-    ...(powers.version ? { version: powers.version } : {}),
+    ...(version && { version }),
     ...(conditions.length > 0 ? { facts: conditions } : {}),
     requiresChannelAccess: terms.requiresRegistry,
     ...(powers.unavailable.length > 0 ? { unavailable: [...powers.unavailable] } : {}),
@@ -149,7 +151,7 @@ export const companyInput = (
       };
     }),
   };
-  const approvals = [...(powers.approvals ?? []), ...(facts.approvals ?? [])];
+  const approvals = approvalsOfParty({ powers, approvals: facts.approvals });
   const asked = withMissingAmountOpen(withGuarantorDoubt(open, order, party), order, party);
   const valid = own.filter((settlement) => namesOnlyKnown(asked, settlement));
   const reviewed = applyResolutions(withApprovedFacts(asked, approvals, facts), valid);

@@ -1,3 +1,4 @@
+import type { ApprovalUse } from '../decide/approval-ceilings.ts';
 import type { EvidenceItem } from '../decide/facts.ts';
 import type { Charge } from '../decide/limit-charges.ts';
 import { messageOf, type OrderMessage } from '../lifecycle/messages.ts';
@@ -43,6 +44,8 @@ export type OrderChange = {
   charges?: readonly Charge[];
   /** The people whose reservations are released, because their limits no longer cover the order. */
   released?: readonly string[];
+  /** All that the order takes from approvals' ceilings from now on. */
+  approvalUses?: readonly ApprovalUse[] | undefined;
   /** Other orders that use the same limits must be rechecked. */
   displacesOthers?: boolean;
   evidence?: readonly EvidenceItem[];

@@ -33,10 +33,14 @@ export const decideAgain = (
     settlements,
     facts,
     uses,
+    approvalUses,
     at,
-  }: Pick<OrderToJudge, 'order' | 'settlements' | 'facts' | 'uses' | 'at'>,
+  }: Pick<OrderToJudge, 'order' | 'settlements' | 'facts' | 'uses' | 'approvalUses' | 'at'>,
 ): Promise<OrderDecision> =>
-  decideOrder({ decisions, client: order.areaId }, { ...order, facts, settlements, uses, at, idOf });
+  decideOrder(
+    { decisions, client: order.areaId },
+    { ...order, facts, settlements, uses, approvalUses, at, idOf },
+  );
 
 export type SignatureCheck = {
   parties: PartySufficiency[];
@@ -72,17 +76,17 @@ const toReading = async (decide: Decide, party: PartyDecision): Promise<Reading>
   return { input, output: await decide(input) };
 };
 
-/** Returns the ids of the people from whom a pending change would take a power that the order relies on. */
-export const threatenedBy = async (
+/** Returns the ids of the people who would have less power for the order if `checked` had these `facts`. */
+const losingPowerBy = async (
   deps: CheckDeps,
   checked: RedecidedOrder,
-  { facts, incapacitated }: Proposal,
+  facts: OrderFacts,
 ): Promise<string[]> => {
   const decide = openDecider(deps, checked.signing);
   const proposed = await decideAgain(deps, { ...checked, facts });
   const signed = checked.signatures.map(({ person }) => person);
 
-  const people = incapacitated.map((cpf) => deps.idOf(cpf));
+  const people: string[] = [];
   for (const [index, party] of checked.decision.parties.entries()) {
     const before = await toReading(decide, party);
     const after = await toReading(decide, proposed.parties[index] as PartyDecision);
@@ -91,19 +95,55 @@ export const threatenedBy = async (
   return people;
 };
 
-/** Returns the signatures that must await a pending change. On a signed order, only unconfirmed signatures wait. */
+/** Returns the ids of the people from whom a pending change would take a power that the order relies on. */
+export const threatenedBy = async (
+  deps: CheckDeps,
+  checked: RedecidedOrder,
+  { facts, incapacitated }: Proposal,
+): Promise<string[]> => [
+  ...incapacitated.map((cpf) => deps.idOf(cpf)),
+  ...(await losingPowerBy(deps, checked, facts)),
+];
+
+/** Whether a pending change would take the signer's power with effect from before the signature. */
+const predates = async (
+  deps: CheckDeps,
+  checked: RedecidedOrder,
+  signature: ReportedSignature,
+  proposed: OrderFacts,
+): Promise<boolean> => {
+  const { person } = signature;
+  const { at, facts } = signature.receipt ?? { at: signature.at, facts: signature.facts.later };
+
+  const then = { ...checked, facts, at, uses: findPastUses(checked, facts, person, at) };
+  const decision = await decideAgain(deps, then);
+  return (await losingPowerBy(deps, { ...then, decision }, proposed)).includes(person);
+};
+
+/**
+ * Returns the signatures that must await a pending change: those before which it would take effect and, with
+ * `awaitPendingChanges`, all whose signers it threatens. On a signed order, only unconfirmed signatures wait.
+ */
 const findAwaitingSignatures = async (
   deps: CheckDeps,
   checked: RedecidedOrder,
 ): Promise<ReportedSignature[]> => {
-  const { signing, signatures, proposals = [] } = checked;
-  const people: string[] = [];
-  for (const proposal of proposals) people.push(...(await threatenedBy(deps, checked, proposal)));
+  const { order, signing, signatures, proposals = [] } = checked;
 
-  return signatures.filter(
-    ({ person, rejection }) =>
-      people.includes(person) && (signing.state !== 'signed' || rejection === 'unconfirmed'),
-  );
+  const waiting = new Set<ReportedSignature>();
+  for (const proposal of proposals) {
+    const threatened = order.terms.awaitPendingChanges ? await threatenedBy(deps, checked, proposal) : [];
+
+    for (const [index, signature] of signatures.entries()) {
+      if (signing.state === 'signed' && signature.rejection !== 'unconfirmed') continue;
+
+      const proposed = proposal.atSignatures[index] as OrderFacts;
+      if (threatened.includes(signature.person) || (await predates(deps, checked, signature, proposed))) {
+        waiting.add(signature);
+      }
+    }
+  }
+  return [...waiting];
 };
 
 const isStableAt = ({ output: { stableUntil } }: Reading, at: Date): boolean =>

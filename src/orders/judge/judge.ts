@@ -3,6 +3,8 @@ import type { PartnerName } from '../../partners/partners.ts';
 import type { SigningKeys } from '../../platform/security/signing-keys.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { endOfDay } from '../../shared/local-days.ts';
+import type { Claimant } from '../decide/approval-ceilings.ts';
+import { approvalUsesOfDecision, approvalUsesOfSignatures } from '../decide/approval-charges.ts';
 import { certify } from '../decide/certify.ts';
 import type { EvidenceItem } from '../decide/facts.ts';
 import { missingSigners } from '../decide/joint-signers.ts';
@@ -108,6 +110,8 @@ const judgeOpen = async (deps: JudgeDeps, change: OrderChange, recheck: Recheck)
   return { ...result, evidence: wereMandatesUsed ? recheck.facts.evidence : listPartnerResponses(recheck) };
 };
 
+const claimantOf = ({ order, approvalUses }: Recheck): Claimant => ({ ...order, approvalUses });
+
 /**
  * Marks the order as signed if its signatures are sufficient. Otherwise announces those that count, if they have
  * changed or a new decision may have changed who is missing.
@@ -130,8 +134,9 @@ const applyCheck = (before: OrderChange, recheck: Recheck, check: SignatureCheck
     const charged = acts.flatMap(({ person, reading }) => actingIn(reading.input, [person]));
     const charges = chargesOfSignatures(acts);
     const displacesOthers = mayDisplaceOthers(recheck.decision, acts, charged);
+    const approvalUses = recheck.approvalUses && approvalUsesOfSignatures(claimantOf(recheck), acts);
     return withEvent(
-      { ...change, charges, displacesOthers },
+      { ...change, charges, displacesOthers, approvalUses },
       { type: 'signed', endedAt, signatures, charged },
       recheck,
     );
@@ -238,10 +243,11 @@ const redecide = async (
   const { decision, facts, cause } = recheck;
   const certificates = await certify(deps, recheck, decision, facts);
   const reservations = chargesOfDecision(recheck);
+  const approvalUses = recheck.approvalUses && approvalUsesOfDecision(claimantOf(recheck), facts, decision);
 
   const asksSigners = causes[cause].runs !== 'before_notices';
   const change = withEvent(
-    { ...before, decision: { parties: decision.parties, certificates }, reservations },
+    { ...before, decision: { parties: decision.parties, certificates }, reservations, approvalUses },
     { type: 'redecided', decision, certificates, asksSigners },
     recheck,
   );

@@ -1,4 +1,5 @@
 import type { PendingChange } from '../../mandates/mandates.ts';
+import type { ApprovalUse } from '../decide/approval-ceilings.ts';
 import type { EvidenceItem, OrderFacts } from '../decide/facts.ts';
 import type { LimitUse } from '../decide/period-limits.ts';
 import type { ReviewRecord } from '../decide/review/records.ts';
@@ -60,7 +61,7 @@ export type OrderSnapshot = {
   /** Oldest first. Like `evidence`, it is loaded only if there are signatures to judge. */
   decisions: PastDecision[];
   evidence: EvidenceItem[];
-  /** The mandate records that have a pending change. Loaded only if there are signatures that would await one. */
+  /** The mandate records that have a pending change. Loaded only if there are signatures. */
   pendingRecords: string[];
 };
 
@@ -76,13 +77,17 @@ export type ReportedSignature = StoredSignature &
   };
 
 /** A pending change, with what the sources of powers would say now if it were approved. */
-export type Proposal = PendingChange & { facts: OrderFacts };
+export type Proposal = PendingChange & {
+  facts: OrderFacts;
+  /** The same at the latest instant at which each of the order's signatures may have been made. */
+  atSignatures: OrderFacts[];
+};
 
 /** A snapshot, with what the sources of powers say now (`facts`) and said at each signature. */
 export type GatheredOrder = Omit<OrderSnapshot, 'signatures'> & {
   facts: OrderFacts;
   signatures: readonly ReportedSignature[];
-  /** The pending changes that signatures must await. */
+  /** The pending changes that a signature may have to await. */
   proposals?: readonly Proposal[];
 };
 
@@ -98,4 +103,6 @@ export type OrderToJudge = GatheredOrder & {
   priorUses?: readonly LimitUse[] | undefined;
   /** The usage in the period of the latest decision. Present if limits apply, and somebody whom it does not ask has signed. */
   decisionUses?: readonly LimitUse[] | undefined;
+  /** What orders have taken from approvals' ceilings. Present if the order is open, and may rest on such an approval. */
+  approvalUses?: readonly ApprovalUse[] | undefined;
 };

@@ -6,10 +6,12 @@ import { newId } from '../../shared/ids.ts';
 import { gatherFacts } from '../assembly/facts.ts';
 import type { EvidenceStore } from '../assembly/partner-queries.ts';
 import type { Reader } from '../callers.ts';
+import { approvingCompanies } from '../decide/approval-ceilings.ts';
 import { decideOrder } from '../decide/decision.ts';
 import type { BoundResolution } from '../decide/review/resolution.ts';
 import type { DecidingDeps } from '../dependencies.ts';
 import type { OpenOrder } from '../model.ts';
+import { readApprovalUses } from '../store/approval-uses.ts';
 import { readUses } from '../store/limits.ts';
 import type { simulationSchema } from '../view/schema.ts';
 import { decisionView } from '../view/view.ts';
@@ -65,9 +67,10 @@ export const decideUnstored = async (
   const account = { areaId: order.request.areaId, flow: purpose ?? 'simulation' } as const;
   const facts = await gatherFacts({ partners, evidenceStore }, order, { requestId, signal, account });
   const uses = await readUses(db, facts, { at, idOf, orderKey: order.orderKey });
+  const approvalUses = await readApprovalUses(db, approvingCompanies(facts, order.request));
   const decision = await decideOrder(
     { decisions, client: callerKey(principal), signal },
-    { ...order, facts, uses, at, idOf },
+    { ...order, facts, uses, approvalUses, at, idOf },
   );
   return yieldAfter(() => decisionView(decision, { ...order, explain, language }, facts.evidence));
 };

@@ -4,10 +4,12 @@ import type { Certificate } from '../../quorum/quorum.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
 import { gatherFacts } from '../assembly/facts.ts';
 import { recordedEvidence } from '../assembly/partner-queries.ts';
+import { approvingCompanies } from '../decide/approval-ceilings.ts';
 import type { EvidenceItem } from '../decide/facts.ts';
 import { type CheckDeps, decideAgain } from '../judge/check-signatures.ts';
 import type { OrderSnapshot } from '../judge/snapshot.ts';
 import { isInvited, type Person, type Replay } from '../judge/upgrade-review.ts';
+import { readApprovalUses } from '../store/approval-uses.ts';
 import { readEvidence } from '../store/evidence.ts';
 import { readUses } from '../store/limits.ts';
 import type { HistoryDeps } from './source-history.ts';
@@ -75,7 +77,11 @@ export const replayDecision = async (
   if (facts.missing.length > 0) return { outcome: 'unknown', uninvited: [] };
 
   const uses = await readUses(db, facts, { at, idOf, orderKey, signedAt: at });
-  const decision = await decideAgain({ decisions, idOf }, { order, settlements, facts, uses, at });
+  const approvalUses = await readApprovalUses(db, approvingCompanies(facts, order.request));
+  const decision = await decideAgain(
+    { decisions, idOf },
+    { order, settlements, facts, uses, approvalUses, at },
+  );
   const uninvited = stored.flatMap((earlier, party) =>
     usefulSigners(earlier)
       .filter((person) => !isInvited(decision, party, person))

@@ -1,8 +1,10 @@
 import type { Db } from '../../platform/postgres/pool.ts';
 import type { PersonIds } from '../../platform/privacy/person-ids.ts';
+import { approvingCompanies } from '../decide/approval-ceilings.ts';
 import { type LimitUse, limitedCompanies } from '../decide/period-limits.ts';
 import { limitReservedAt, limitsReadAt } from '../judge/check-signatures.ts';
 import type { GatheredOrder, OrderToJudge, PastUses, ReportedSignature } from '../judge/snapshot.ts';
+import { readApprovalUses } from '../store/approval-uses.ts';
 import { readUses } from '../store/limits.ts';
 
 /** Returns each version of the powers by which a signature is evaluated, with its instant. */
@@ -19,7 +21,18 @@ const mayBeBlocked = ({ facts, participants, signatures }: GatheredOrder): boole
   limitedCompanies(facts).length > 0 &&
   participants.some(({ id, signer }) => !signer && signatures.some(({ person }) => person === id));
 
-/** Adds the present time, and the usage of limits per period now and at each signature. Without limits it reads nothing. */
+/** The companies whose approvals' ceilings an open order may use, now or at one of its signatures. A signed order keeps its share. */
+export const approvingCompaniesOf = ({ signing, order, facts, signatures }: GatheredOrder): string[] => {
+  if (signing.state === 'signed') return [];
+
+  const versions = new Set([facts, ...signatures.flatMap(evaluationsOf).map((one) => one.facts)]);
+  return [...versions].flatMap((one) => approvingCompanies(one, order.request));
+};
+
+/**
+ * Adds the present time, the usage of limits per period now and at each signature, and that of approvals' ceilings.
+ * Without either it reads nothing.
+ */
 export const withLimitUsage = async (
   { idOf, clock }: { idOf: PersonIds; clock: () => Date },
   db: Db,
@@ -58,5 +71,7 @@ export const withLimitUsage = async (
   const latest = order.decisions.at(-1);
   const priorUses = chargedAt ? await usesInPeriodOf(chargedAt) : undefined;
   const decisionUses = latest && mayBeBlocked(order) ? await usesInPeriodOf(latest.decidedAt) : undefined;
-  return { ...order, at, pastUses, uses, priorUses, decisionUses };
+  const approving = approvingCompaniesOf(order);
+  const approvalUses = approving.length > 0 ? await readApprovalUses(db, approving) : undefined;
+  return { ...order, at, pastUses, uses, priorUses, decisionUses, approvalUses };
 };

@@ -1,11 +1,10 @@
-import { isOnlyFromMandates, type PendingChange, versionsIn } from '../../mandates/mandates.ts';
+import { type PendingChange, versionsIn } from '../../mandates/mandates.ts';
 import type { Call } from '../../partners/partners.ts';
 import { gatherFacts } from '../assembly/facts.ts';
-import { recordedEvidence } from '../assembly/partner-queries.ts';
 import type { EvidenceItem, OrderFacts } from '../decide/facts.ts';
-import type { OrderSnapshot, Proposal } from '../judge/snapshot.ts';
-import { type OpenOrder, partiesOf } from '../model.ts';
-import type { HistoryDeps } from './source-history.ts';
+import type { GatheredOrder, OrderSnapshot, Proposal } from '../judge/snapshot.ts';
+import { partiesOf } from '../model.ts';
+import { factsAt, type HistoryDeps, reusedResponses } from './source-history.ts';
 
 /** Returns the names of the mandate records on which the powers of an order's signers depend. */
 export const recordsBehind = (
@@ -24,22 +23,26 @@ export const recordsBehind = (
   ];
 };
 
-/** Reads an order's facts as each change would leave them. Partners' responses are reused from `facts`. */
+/** Reads an order's facts as each change would leave them, now and at each signature. Partners' responses are reused. */
 export const gatherProposals = async (
   deps: HistoryDeps,
   changes: readonly PendingChange[],
-  { order, facts, call }: { order: OpenOrder; facts: OrderFacts; call: Call },
+  { order, facts, evidence, signatures, call }: GatheredOrder & { call: Call },
 ): Promise<Proposal[]> => {
-  const evidenceStore = recordedEvidence(facts.evidence.filter((item) => !isOnlyFromMandates(item)));
-
   const proposals: Proposal[] = [];
   for (const change of changes) {
-    const partners =
-      deps.partners.asOf?.(undefined, undefined, { proposed: change.companies }) ?? deps.partners;
-    proposals.push({
-      ...change,
-      facts: await gatherFacts({ partners, evidenceStore, waitsForContacts: true }, order, call),
-    });
+    const proposed = change.companies;
+    const partners = deps.partners.asOf?.(undefined, undefined, { proposed }) ?? deps.partners;
+    const evidenceStore = reusedResponses(facts.evidence, proposed);
+    const current = await gatherFacts({ partners, evidenceStore, waitsForContacts: true }, order, call);
+
+    const history = { order, current, evidence, call, proposed };
+    const atSignatures: OrderFacts[] = [];
+    for (const { document, at, receipt } of signatures) {
+      const factsFor = factsAt(deps, history, receipt?.at ?? at);
+      atSignatures.push((await factsFor(document)).later);
+    }
+    proposals.push({ ...change, facts: current, atSignatures });
   }
   return proposals;
 };

@@ -19,7 +19,7 @@ import { loadSnapshot } from '../store/load-snapshot.ts';
 import { finishRecheck } from '../store/recheck-queue.ts';
 import { commitChange, writeChange } from '../store/write-change.ts';
 import { replayDecision } from './earlier-release.ts';
-import { withLimitUsage } from './limit-usage.ts';
+import { approvingCompaniesOf, withLimitUsage } from './limit-usage.ts';
 import { gatherProposals, recordsBehind } from './proposals.ts';
 import { gatherSignatureFacts } from './signature-facts.ts';
 import { answersPromptly, storeUnconfirmed } from './slow-sources.ts';
@@ -102,7 +102,8 @@ const conclude = async (
     return judgeOrder(deps, { ...order, ...occasion, replay }, pending);
   };
 
-  const { isWritten, unavailable } = await judgeAndWrite(deps, limitedCompanies(gathered.facts), judge);
+  const limited = [...limitedCompanies(gathered.facts), ...approvingCompaniesOf(gathered)];
+  const { isWritten, unavailable } = await judgeAndWrite(deps, limited, judge);
   if (!isWritten) return 'stale';
 
   const isRetriedLater = causes[occasion.cause].runs === 'queued';
@@ -133,12 +134,12 @@ const gather = async (
     deps.db,
     own.filter((name) => pendingRecords.includes(name)),
   );
-  const proposals = await gatherProposals(deps, changes, { order, facts, call });
+  const proposals = await gatherProposals(deps, changes, { ...snapshot, facts, signatures, call });
 
   return { ...snapshot, facts, signatures, proposals, replay };
 };
 
-/** Nothing is locked while an order is judged, except the limits per period of the `limited` companies. */
+/** Nothing is locked while an order is judged, except the limits and approvals' ceilings of the `limited` companies. */
 const judgeAndWrite = async (
   deps: RecheckDeps,
   limited: readonly string[],

@@ -1,8 +1,7 @@
 import type { Pool } from 'pg';
-import { type Hindsight, isOnlyFromMandates } from '../../mandates/mandates.ts';
+import type { Hindsight } from '../../mandates/mandates.ts';
 import { newId } from '../../shared/ids.ts';
 import { gatherFacts } from '../assembly/facts.ts';
-import { recordedEvidence } from '../assembly/partner-queries.ts';
 import {
   type CheckDeps,
   checkSignatures,
@@ -13,7 +12,7 @@ import {
 import { loadSnapshot } from '../store/load-snapshot.ts';
 import { withLimitUsage } from './limit-usage.ts';
 import { gatherSignatureFacts } from './signature-facts.ts';
-import type { HistoryDeps } from './source-history.ts';
+import { type HistoryDeps, reusedResponses } from './source-history.ts';
 
 export type RehearsalDeps = HistoryDeps & CheckDeps & { db: Pool; clock: () => Date };
 
@@ -39,10 +38,7 @@ export const rehearseRecheck = async (
   } as const;
   const partners = deps.partners.asOf?.(undefined, undefined, { proposed }) ?? deps.partners;
 
-  // A response about people merges the partner's data with their stored records, so it would hide a proposed one.
-  const changesPeople = [...(proposed?.values() ?? [])].some(({ person }) => person);
-  const reusable = changesPeople ? evidence.filter(({ partner }) => partner !== 'people') : evidence;
-  const evidenceStore = recordedEvidence(reusable.filter((item) => !isOnlyFromMandates(item)));
+  const evidenceStore = reusedResponses(evidence, proposed);
   const facts = await gatherFacts({ partners, evidenceStore, waitsForContacts: true }, order, call);
   if (facts.missing.length > 0) return null;
 

@@ -2,7 +2,7 @@ import { type Hindsight, isAfterDeath, isOnlyFromMandates, versionsIn } from '..
 import type { Call, Partners, PersonContact } from '../../partners/partners.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { gatherFacts } from '../assembly/facts.ts';
-import { recordedEvidence } from '../assembly/partner-queries.ts';
+import { type EvidenceStore, recordedEvidence } from '../assembly/partner-queries.ts';
 import type { EvidenceItem, OrderFacts } from '../decide/facts.ts';
 import type { Sources } from '../decide/sufficiency.ts';
 import type { OpenOrder } from '../model.ts';
@@ -30,6 +30,17 @@ export type SourceHistory = {
   call: Call;
   /** Versions to read as if they were stored. */
   proposed?: Hindsight['proposed'];
+};
+
+/** Returns the partners' recorded responses that still hold if the `proposed` versions are stored. */
+export const reusedResponses = (
+  evidence: readonly EvidenceItem[],
+  proposed: Hindsight['proposed'],
+): EvidenceStore => {
+  // A response about people merges the partner's data with their stored records, so it would hide a proposed one.
+  const changesPeople = [...(proposed?.values() ?? [])].some(({ person }) => person);
+  const reusable = changesPeople ? evidence.filter(({ partner }) => partner !== 'people') : evidence;
+  return recordedEvidence(reusable.filter((item) => !isOnlyFromMandates(item)));
 };
 
 const keyOf = ({ partner, query }: EvidenceItem): string => `${partner} ${query}`;

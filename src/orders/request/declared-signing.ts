@@ -8,7 +8,7 @@ import { violation } from '../../shared/wording/violations/violations.ts';
 import type { Act, PartialRequest } from './request.ts';
 
 type Signing = NonNullable<Act['signing']>[number];
-type Declaration = Pick<Act, 'requester' | 'representatives' | 'signing' | 'openAmount'>;
+type Declaration = Pick<Act, 'requester' | 'representatives' | 'signing'>;
 
 export type DeclaredPowers = Pick<
   CompanyPowers,
@@ -39,8 +39,8 @@ const usesVersion2 = (value: unknown): boolean =>
   Object.entries(value).some(([name, member]) => version2Members.has(name) || usesVersion2(member));
 
 /**
- * Whether declared rules use quorum contract version 2. Version 1 rejects the fields in `version2Members`, so
- * treating rules that have them as version 2 changes no earlier result.
+ * Whether declared rules use quorum contract version 2. A request is stamped with it when it is accepted. Stored rules
+ * without `version` keep the meaning with which they were placed: version 1, unless they have a field that it lacks.
  */
 const isVersion2 = (signing: Signing | undefined): boolean => signing?.version === 2 || usesVersion2(signing);
 
@@ -105,15 +105,14 @@ const violationsOf = async (
   entry: Signing,
 ): Promise<FieldViolation[]> => {
   const powers = declaredPowers(request, entry.party ?? request.requester.document);
-  const { version, representatives, facts = [] } = powers;
-  if (request.openAmount && !version)
-    return [{ pointer: '/version', code: 'invalid', message: 'expected version 2 when openAmount is set' }];
+  const { representatives, facts = [] } = powers;
   const idOf = placeholders();
   const open = namesIn(powers.rules, ['needs', 'unless']).filter(
     (id) => !facts.some((fact) => fact.id === id),
   );
   const input = {
-    ...(version && { version, facts: [...facts, ...open.map((id) => ({ id, holds: null }))] }),
+    version: 2,
+    facts: [...facts, ...open.map((id) => ({ id, holds: null }))],
     at: '2026-01-01T00:00:00Z',
     act: { power: request.power ?? 'unknown', amountCents: null, channel: request.platform ?? 'unknown' },
     ...(request.requestedBy === undefined ? {} : { requester: idOf(request.requestedBy) }),

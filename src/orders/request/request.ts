@@ -59,9 +59,7 @@ const signing = z.strictObject({
     .array(z.record(z.string(), z.unknown()))
     .min(1, failsWith(violation('rule_required')))
     .max(200),
-  version: optional(z.literal(2)).describe(
-    'Quorum contract version. Using any version 2 field implies version 2.',
-  ),
+  version: withDefault(z.literal(2), 2).describe('Quorum contract version.'),
   facts: optional(z.array(z.record(z.string(), z.unknown())).max(200)),
   people: optional(
     z

@@ -99,7 +99,6 @@ describe('declared rules', () => {
   const suspended = [{ kind: 'suspended' }];
 
   it.each<[string, PartialRequest, string]>([
-    ['an open amount in version 1', { openAmount: true }, '/version'],
     [
       'a reservation of somebody who is no representative',
       withPeople({ id: cpfNumber(3), reservations: suspended }),

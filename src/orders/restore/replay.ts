@@ -1,6 +1,8 @@
 import { z } from 'zod';
 import { type Backlog, entriesOf } from '../../platform/journal/replay.ts';
 import type { Undone } from '../../platform/journal/undone.ts';
+import { replaceApprovalUses } from '../store/approval-uses.ts';
+import { replaceUses } from '../store/limits.ts';
 import { type Ended, endAgain, endedEntry, type ReplayDeps, stateOf } from './endings.ts';
 import { extendAgain } from './extensions.ts';
 import { restoreUses, usesEntry } from './limit-uses.ts';
@@ -54,13 +56,15 @@ export const replayOrders = async (deps: ReplayDeps, backlog: Backlog): Promise<
         : `was ${was}, and is now ${now}${reapplied ? '' : "; check the signing platform's record"}`;
     undone.push({ area: ended.area, kind: 'order', id: ended.order, at: ended.at, reapplied, text });
   }
-  const uses = new Map(
-    entriesOf(backlog, 'desk.uses', usesEntry).flatMap(({ orders }) => Object.entries(orders)),
-  );
-  await restoreUses(deps.db, uses);
+  const usesIn = (kind: 'desk.uses' | 'desk.approval-uses') =>
+    new Map(entriesOf(backlog, kind, usesEntry).flatMap(({ orders }) => Object.entries(orders)));
+  const [limits, approvals] = [usesIn('desk.uses'), usesIn('desk.approval-uses')];
+  await restoreUses(deps.db, limits, replaceUses);
+  await restoreUses(deps.db, approvals, replaceApprovalUses);
   for (const order of new Map(placed.map((each) => [each.id, each])).values()) {
     if (existing.has(order.id)) continue;
-    const text = lostText(endings.get(order.id), (uses.get(order.id)?.length ?? 0) > 0);
+    const usesLimits = [limits, approvals].some((uses) => uses.get(order.id)?.length);
+    const text = lostText(endings.get(order.id), usesLimits);
     undone.push({ ...order, kind: 'order', reapplied: false, text });
   }
   return [...undone, ...(await listLostEvidence(deps.db, backlog))];

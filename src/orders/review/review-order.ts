@@ -4,6 +4,7 @@ import { Problem } from '../../platform/http/problem.ts';
 import { requireSecondPerson } from '../../platform/http/same-person.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
+import type { QuorumInput } from '../../quorum/contract.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { newId } from '../../shared/ids.ts';
 import { endOfDay } from '../../shared/local-days.ts';
@@ -16,6 +17,7 @@ import type { OrdersDeps } from '../dependencies.ts';
 import { refused } from '../problems.ts';
 import { requireOtherThanRecorder } from '../signing/paper-days.ts';
 import { loadInputs } from '../store/decisions.ts';
+import { hasNewSubjects } from '../store/review-subjects.ts';
 import { insertReview } from '../store/reviews.ts';
 import { actViews } from '../view/acts.ts';
 import { getOrder } from '../view/find-orders.ts';
@@ -56,6 +58,19 @@ export const bindResolutions = async (
   return bound;
 };
 
+/** Without a digest, nothing shows which wording the reviewer read, so there must have been only one. */
+const requireFirstQuestions = async (
+  { db }: Pick<OrdersDeps, 'db'>,
+  orderKey: string,
+  inputs: readonly QuorumInput[],
+): Promise<void> => {
+  if (await hasNewSubjects(db, orderKey, inputs))
+    throw new Problem(
+      'conflict',
+      'The questions have changed while the order waited. Read them again, and send their `digest` with the review.',
+    );
+};
+
 const citedDocument = async (
   { db }: Pick<OrdersDeps, 'db'>,
   { parties }: OrderView,
@@ -73,7 +88,7 @@ const maxKeptDays = 5 * 366;
 
 const keptTerms = (
   { amountCents, contractId }: OrderView,
-  { until, upToCents = amountCents ?? 0, sameContract }: NonNullable<Review['keep']>,
+  { until, upToCents = amountCents ?? 0, sameContract = contractId !== null }: NonNullable<Review['keep']>,
   now: Date,
 ) => {
   if (until < dayInBrazil(now) || until > dayInBrazil(new Date(now.getTime() + maxKeptDays * 86_400_000)))
@@ -107,6 +122,7 @@ export const reviewOrder = async (
   const settlements = await bindResolutions(deps, order, review.settlements, review.digest);
   const document = await citedDocument(deps, order, review.document);
   const inputs = await loadInputs(deps.db, orderKey);
+  if (review.digest === undefined) await requireFirstQuestions(deps, orderKey, inputs);
   const terms = review.keep ? keptTerms(order, review.keep, deps.clock()) : null;
   await transaction(deps.db, async (tx) => {
     const at = deps.clock();

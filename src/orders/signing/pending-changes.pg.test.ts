@@ -86,19 +86,72 @@ it('names a signer whose death awaits approval, until the proposal ends', async 
   expect([meanwhile, await threatened(order)]).toEqual(['A', '']);
 });
 
-it('shows the change only to readers of mandates, and by default counts the signature', async () => {
+it('shows the change only to readers of mandates', async () => {
   const { company, order } = await open();
   await propose({ companies: [{ ...company, ...revocation }] });
 
   expect((await pending(order)).body.items).toMatchObject([{ change: { reason: 'Ata de ontem.' } }]);
   expect((await pending(order, await desk.own())).body.items).toMatchObject([{ change: null }]);
   expect((await pending(order, await desk.token('CRD01', 'orders:read mandates:read'))).status).toBe(404);
-  expect((await desk.sign(order, 'AB')).state).toBe('signed');
+});
+
+const inDays = (days: number): string => dayInBrazil(new Date(Date.now() + days * 86_400_000));
+
+it.each([
+  ['a revocation of yesterday', revocation, ['unconfirmed', null]],
+  ['a term that ended yesterday', { people: [{ ...A, until: inDays(-1) }, B, C] }, ['unconfirmed', null]],
+  ['a term that ends today', { people: [{ ...A, until: inDays(0) }, B, C] }, [null, null]],
+  [
+    'the revocation of somebody else',
+    { people: [A, B, { ...C, revokedAt: revocation.people[0].revokedAt }] },
+    [null, null],
+  ],
+  [
+    'a suspension, which starts with its approval',
+    { people: [{ ...A, suspended: true }, B, C] },
+    [null, null],
+  ],
+])(
+  'by default, a signature awaits only a change that would take effect before it: %s',
+  async (_, edit, expected) => {
+    const { company, order } = await open();
+    await propose({ companies: [{ ...company, ...edit }] });
+
+    await desk.sign(order, 'A');
+    expect(reasonsOf(await desk.sign(order, 'B'))).toEqual(expected);
+  },
+);
+
+it('by default, a signature does not await a revocation that is dated after it', async () => {
+  const { company, order } = await open();
+  await desk.sign(order, 'A');
+  const revokedAt = (await desk.instant()).toISOString();
+  await propose({ companies: [{ ...company, people: [{ ...A, revokedAt }, B, C] }] });
+
+  expect((await desk.sign(order, 'B')).state).toBe('signed');
+});
+
+it('by default, a signature awaits a death that is dated before it, and counts once the proposal is withdrawn', async () => {
+  const { order } = await open();
+  const change = await propose({ people: [{ cpf: A.cpf, name: 'A', diedOn: inDays(-2) }] });
+
+  await desk.sign(order, 'A');
+  expect(reasonsOf(await desk.sign(order, 'B'))).toEqual(['unconfirmed', null]);
+
+  await withdraw(change);
+  expect((await confirmed(order)).state).toBe('signed');
+});
+
+it('with `awaitPendingChanges`, a signature also awaits a change that would start after it', async () => {
+  const { company, order } = await open(true);
+  await propose({ companies: [{ ...company, people: [{ ...A, suspended: true }, B, C] }] });
+
+  expect(reasonsOf(await desk.sign(order, 'A'))).toEqual(['unconfirmed']);
 });
 
 /** A signs, her revocation is proposed, and B signs. */
 const signDuringProposal = async () => {
-  const { company, order } = await open(true);
+  const { company, order } = await open();
   await desk.sign(order, 'A');
   const change = await propose({ companies: [{ ...company, ...revocation }] });
 

@@ -13,7 +13,9 @@ export const pendingChangesSchema = z
   .object({
     awaitPendingChanges: z
       .boolean()
-      .describe("Whether these people's signatures are `unconfirmed` meanwhile."),
+      .describe(
+        "Whether these people's signatures are `unconfirmed` meanwhile, even if the change would take effect after them.",
+      ),
     items: z.array(
       z.object({
         people: z

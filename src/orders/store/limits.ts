@@ -157,10 +157,10 @@ export const readUses = async (
 
 /**
  * Locks the limits of companies until the transaction ends. Orders that use them are therefore decided one at a time,
- * each seeing what earlier ones used. `companies` must be sorted, so that two orders cannot deadlock.
+ * each seeing what earlier ones used. The locks are taken in one order, so that two orders cannot deadlock.
  */
 export const lockLimits = async (tx: Tx, companies: readonly string[]): Promise<void> => {
-  for (const company of companies)
+  for (const company of [...new Set(companies)].sort())
     await tx.query("SELECT pg_advisory_xact_lock(hashtextextended('limits of ' || $1, 0))", [company]);
 };
 

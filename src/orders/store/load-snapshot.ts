@@ -61,9 +61,7 @@ const detailColumns = selectList<Details>({
     WHERE v.envelope_id = e.envelope_id AND v.tipo_evento = 'declined' ORDER BY v.sequencia DESC LIMIT 1)`,
   deceasedParties: deceasedPartiesSql,
   signatures: signaturesSql,
-  pendingRecords: forSignatures(
-    `to_json(CASE WHEN e.parametros ? 'awaitPendingChanges' THEN ${pendingRecordsSql} ELSE '{}' END)`,
-  ),
+  pendingRecords: forSignatures(`to_json(${pendingRecordsSql})`),
   decisions: forSignatures(decisionsSql),
   evidence: forSignatures(evidenceSql('v.envelope_id = e.envelope_id')),
 });

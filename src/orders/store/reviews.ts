@@ -39,6 +39,8 @@ export const insertReview = async (
      ), revisao AS (
        INSERT INTO revisoes (revisao_id, envelope_id, autor, motivo, evidencia, acertos, data_revisao, documento)
        SELECT $1, $2, $3, $4, $5, $6, $7, $10 FROM aberto
+     ), subjects AS (
+       DELETE FROM review_subjects WHERE envelope_id = $2
      ), trilha AS (
        INSERT INTO trilha_auditoria (quando, quem, acao, recurso, area_id, requisicao, detalhe)
        SELECT $7, $3, 'order.review', $2, $9, $8, json_build_object('review', $1::text)::text FROM aberto

@@ -7,10 +7,12 @@ import type { Charge } from '../decide/limit-charges.ts';
 import { type LaterEvent, noChange, type OrderChange, type OrderHead, withEvent } from '../judge/change.ts';
 import { notificationQueue } from '../lifecycle/notification-queue.ts';
 import type { Actor } from '../model.ts';
+import { setApprovalUses } from './approval-uses.ts';
 import { runChangeStatement } from './change-statement.ts';
 import { insertRefusal, updateContacts } from './decisions.ts';
 import { insertCharges, recheckDisplaced, releaseReservations } from './limits.ts';
 import { retryRecheck, scheduleRecheck } from './recheck-queue.ts';
+import { rememberSubjects } from './review-subjects.ts';
 
 export type WriteDeps = Subscribers & { jobs: Pick<Jobs, 'enqueue' | 'enqueueAll'> };
 export type LifecycleDeps = WriteDeps & { clock: () => Date };
@@ -27,6 +29,7 @@ const planFurtherSteps = (change: OrderChange): Step[] => {
     reservations = [],
     charges = [],
     released = [],
+    approvalUses,
     displacesOthers,
     queued,
     recheckAt,
@@ -43,7 +46,9 @@ const planFurtherSteps = (change: OrderChange): Step[] => {
     steps.push((tx) => insertCharges(tx, orderKey, reservations.filter(isCharged), 'replace'));
   }
   if (charges.length > 0) steps.push((tx) => insertCharges(tx, orderKey, charges.filter(isCharged), 'keep'));
+  if (approvalUses) steps.push((tx) => setApprovalUses(tx, orderKey, approvalUses));
   if (displacesOthers) steps.push((tx) => recheckDisplaced(tx, orderKey));
+  if (effects && order.hold?.reason === 'needs_review') steps.push((tx) => rememberSubjects(tx, orderKey));
 
   if (queued?.outcome === 'retry') steps.push((tx) => retryRecheck(tx, { orderKey, ...queued }));
   if (recheckAt) steps.push((tx) => scheduleRecheck(tx, orderKey, recheckAt));

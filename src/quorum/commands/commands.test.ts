@@ -15,6 +15,7 @@ import { signCertificate } from '../certificate/certificate.ts';
 import { loadCommands } from '../cli.ts';
 import { decide } from '../engine/engine.ts';
 import { parseInput } from '../input/parse.ts';
+import { decideNewCase } from '../new-case.ts';
 import { decideCase } from './decide.ts';
 
 const { register } = await loadCommands();
@@ -85,7 +86,7 @@ describe('the quorum command as a process', () => {
 
 describe('quorum decide', () => {
   const input = newCase({ signed: ['p2'], context: { name: 'ação \u{1f600}' } });
-  const answer = canonicalJson(decide(input));
+  const answer = canonicalJson(decideNewCase(input));
 
   it('`quorum decide` prints the decision as canonical JSON for a case on standard input or in a file', async () => {
     const text = JSON.stringify(input, null, 2);
@@ -125,7 +126,7 @@ describe('quorum decide', () => {
     // line number.
     expect(answers).toHaveLength(7);
     expect(answers[0]).toBe(answer);
-    expect(answers[4]).toBe(canonicalJson(decide(newCase())));
+    expect(answers[4]).toBe(canonicalJson(decideNewCase(newCase())));
     expect(answers[6]).toBe(answer);
     for (const at of [1, 2, 3, 5]) {
       const violations: unknown = JSON.parse(answers[at] ?? '').error.violations;
@@ -151,7 +152,10 @@ describe('quorum explain', () => {
     const names = await put('names.json', { p1: 'Ana Lima', p2: 'Bruno Sá', p4: 'Davi Reis', p5: 'Eva Luz' });
     expect(await quorum(['explain', example('quorum'), '--names', names])).toEqual({
       code: 0,
-      out: await readFile(join(examples, 'quorum.pt-BR.txt'), 'utf8'),
+      out: (await readFile(join(examples, 'quorum.pt-BR.txt'), 'utf8')).replace(
+        'decisão, versão 1',
+        'decisão, versão 2',
+      ),
       err: '',
     });
     const text = await readFile(example('no-rule'), 'utf8');

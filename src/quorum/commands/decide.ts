@@ -7,8 +7,7 @@ import { alwaysJsonOption } from '../../platform/cli/json-option.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
 import { linesOf } from '../../shared/lines.ts';
 import type { Violation } from '../contract.ts';
-import { decide } from '../engine/engine.ts';
-import { parseInput } from '../input/parse.ts';
+import { decideNewCase, parseCase } from '../new-case.ts';
 import { openLines, openSource, refuseUnreadable } from './source.ts';
 
 /** Adds `quorum decide`: one case in and one decision out, or with --ndjson a stream of them. */
@@ -67,9 +66,9 @@ export const decideCase = (bytes: Uint8Array): { text: string; decided: boolean 
   // Rejects invalid UTF-8, because replacing bad bytes, as decoders do by default, would give two different
   // inputs the same hash.
   if (!isUtf8(bytes)) return refusal([{ pointer: '', message: 'expected UTF-8, found other bytes' }]);
-  const parsed = parseInput(Buffer.from(bytes).toString());
+  const parsed = parseCase(Buffer.from(bytes).toString());
   if (!parsed.ok) return refusal(parsed.violations);
-  return { text: canonicalJson(decide(parsed.input)), decided: true };
+  return { text: canonicalJson(decideNewCase(parsed.input)), decided: true };
 };
 
 const refusal = (violations: Violation[]): { text: string; decided: boolean } => ({

@@ -4,8 +4,8 @@ import { type CliContext, write } from '../../platform/cli/context.ts';
 import { effect } from '../../platform/cli/effects.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
-import { decide } from '../engine/engine.ts';
 import { explainInParts, type Language, languages } from '../explain/explain.ts';
+import { decideNewCase, stamped } from '../new-case.ts';
 import { readInput, readSource } from './source.ts';
 
 type Options = { language: Language; names?: string; json?: boolean };
@@ -23,8 +23,8 @@ export const addExplainCommand = (quorum: Command, context: CliContext): void =>
     .addHelpText('after', HELP)
     .action(async (file: string | undefined, { language, names, json }: Options) => {
       const input = await readInput(context, file);
-      const output = decide(input);
-      const { text, presentation } = explainInParts(input, output, {
+      const output = decideNewCase(input);
+      const { text, presentation } = explainInParts(stamped(input), output, {
         language,
         ...(names === undefined ? {} : { names: await readNames(context, names) }),
       });

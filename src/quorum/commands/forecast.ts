@@ -10,7 +10,7 @@ import { plainCount } from '../../shared/wording/counted.ts';
 import type { Violation } from '../contract.ts';
 import { english } from '../explain/wording-en.ts';
 import { type Forecast, forecast, type LossCause } from '../forecast/forecast.ts';
-import { parseInput } from '../input/parse.ts';
+import { parseCase, stamped } from '../new-case.ts';
 import { readInstant, readLines, readSource } from './source.ts';
 
 type Options = { days: number; at?: string; area?: string; json?: boolean };
@@ -35,13 +35,13 @@ export const addForecastCommand = (quorum: Command, context: CliContext): void =
       for await (const { name, text } of casesOf(context, source)) {
         if (context.signal.aborted) break;
         summary.cases += 1;
-        const parsed = parseInput(text);
+        const parsed = parseCase(text);
         if (!parsed.ok) {
           summary.errors += 1;
           found.push({ case: name, error: { violations: parsed.violations } });
           continue;
         }
-        const result = forecast(parsed.input, { from, days });
+        const result = forecast(stamped(parsed.input), { from, days });
         if (result.outlook === 'kept') continue;
         summary[result.outlook] += 1;
         found.push({ case: name, ...result });
@@ -60,7 +60,7 @@ export const addForecastCommand = (quorum: Command, context: CliContext): void =
 };
 
 const HELP = `
-Each case is an input of "quorum decide", in either contract version. Its act is decided again at each date on which
+Each case is an input of "quorum decide". Its act is decided again at each date on which
 something in the case starts or ends. The earliest loss is listed first.
 
 Exit codes: 0 all cases were decided, 1 some cases are invalid, 2 the input is unreadable.

@@ -53,7 +53,7 @@ const HELP = `
 The rules in --rules replace all rules of each stored input. If the file has "groups", they replace the groups
 too. Acts, people, reservations, operators and timestamps are unchanged. People who appear in the new rules or
 groups but not in a case count as uncertain, because they were never checked. A case that lacks a group used
-by the new rules is listed as an error. For version 2 rules, set "version": 2 in the file.
+by the new rules is listed as an error. For version 3 rules, set "version": 3 in the file.
 
 If the possible signers change, the gained and lost combinations are listed with the act, even if the verdict is
 the same.

@@ -7,7 +7,7 @@ import { ExpectedError } from '../../platform/errors.ts';
 import { asUtf8, decodeText } from '../../platform/io/text-file.ts';
 import { linesOf } from '../../shared/lines.ts';
 import type { QuorumInput, Violation } from '../contract.ts';
-import { parseInput } from '../input/parse.ts';
+import { parseCase } from '../new-case.ts';
 import { parseInstant } from '../scalars/instant.ts';
 
 /** A file, or standard input when the name is absent or "-". */
@@ -102,6 +102,6 @@ export const readInput = async (
   context: Pick<CliContext, 'stdin'>,
   file: string | undefined,
 ): Promise<QuorumInput> => {
-  const parsed = parseInput(await readSource(context, file));
+  const parsed = parseCase(await readSource(context, file));
   return parsed.ok ? parsed.input : refuseInput(parsed.violations, file);
 };

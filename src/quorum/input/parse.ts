@@ -3,7 +3,7 @@ import type { ViolationDetail } from '../../shared/wording/violations/violations
 import type { QuorumInput, Violation } from '../contract.ts';
 import { checkReferences } from './references.ts';
 import { checkShape } from './shape.ts';
-import { checkValues } from './values.ts';
+import { asRecord, checkValues } from './values.ts';
 
 export type ParsedInput = { ok: true; input: QuorumInput } | { ok: false; violations: Violation[] };
 
@@ -22,8 +22,9 @@ export const checkInput = (value: unknown): (Violation & ViolationDetail)[] => {
  * keys can no longer be detected). An invalid input is rejected with all violations, each with a JSON pointer
  * and what was expected and found. A valid input is returned unchanged, without defaults, so that its hash is
  * that of what was sent.
+ * @param defaultVersion the contract version by which an input without `version` is checked, instead of 1
  */
-export const parseInput = (source: unknown): ParsedInput => {
+export const parseInput = (source: unknown, { defaultVersion }: { defaultVersion?: 2 } = {}): ParsedInput => {
   const violations: Violation[] = [];
   let value = source;
   if (typeof source === 'string') {
@@ -32,7 +33,11 @@ export const parseInput = (source: unknown): ParsedInput => {
     value = read.value;
     violations.push(...read.violations);
   }
-  for (const { pointer, message } of checkInput(value)) violations.push({ pointer, message });
+
+  const record = asRecord(value);
+  const checked =
+    defaultVersion && record && record.version === undefined ? { ...record, version: defaultVersion } : value;
+  for (const { pointer, message } of checkInput(checked)) violations.push({ pointer, message });
 
   // Every field has just been validated, so the cast to QuorumInput is safe.
   return violations.length === 0 ? { ok: true, input: value as QuorumInput } : { ok: false, violations };

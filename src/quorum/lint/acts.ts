@@ -150,10 +150,14 @@ const signatureOf = (subject: LintSubject, act: Act): string => {
  * rules name. Nothing else can affect the act's decision.
  */
 export const narrowedTo = (subject: LintSubject, act: Act): LintSubject => {
-  // A version 2 input is not reduced, because delegations and representing companies may depend on any group
-  // or rule.
-  if (subject.version) return subject;
-  const { at, groups, rules, people } = subject;
+  const { groups, rules, people } = subject;
+  // Delegations and representing companies may depend on any group or rule.
+  const isEntangled =
+    subject.version === 3 ||
+    people.some(({ company }) => company) ||
+    groups.some(({ members }) => members.some(({ source }) => source));
+  if (isEntangled) return subject;
+
   const about = rules.filter((rule) => isAbout(rule, act));
   const named = new Set(namesIn(about, ['group']));
   const within = groups.filter(({ id }) => named.has(id));
@@ -161,7 +165,7 @@ export const narrowedTo = (subject: LintSubject, act: Act): LintSubject => {
     ...within.flatMap(({ members }) => members.map(({ person }) => person)),
     ...namesIn(about, ['mandatory', 'notTogether']),
   ]);
-  return { at, rules: about, groups: within, people: people.filter(({ id }) => involved.has(id)) };
+  return { ...subject, rules: about, groups: within, people: people.filter(({ id }) => involved.has(id)) };
 };
 
 /** Decides sample acts for one lint check, within a work budget. */

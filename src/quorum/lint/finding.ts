@@ -14,7 +14,6 @@ export type LintCode =
   | 'unsatisfiable_rule'
   | 'unsatisfiable_alternative'
   | 'nobody_eligible'
-  | 'mandatory_fills_place'
   | 'redundant_alternative'
   | 'person_in_no_group'
   | 'unread_rule'

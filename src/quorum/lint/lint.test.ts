@@ -137,13 +137,12 @@ describe('lint of groups and people', () => {
     expect(short(findings)).toEqual(['warning person_in_no_group /people/2']);
   });
 
-  it("warns if a signer required by name also counts towards a group's minimum, which happens only in input format version 1", () => {
+  it('reports a required signer who is the only member of the group from which another is required', () => {
     const alternatives: Alternative[] = [{ id: 'a', requires: [{ group: 'A', min: 1 }], mandatory: ['p1'] }];
-    const findings = lint(subject([rule('r', { alternatives })]));
-    expect(short(findings)).toEqual(['warning mandatory_fills_place /rules/0/alternatives/0/requires/0']);
-    expect(findings[0]?.remedy).toContain('require 2 of group A');
-    const second: LintSubject = { ...subject([rule('r', { alternatives })]), version: 2 };
-    expect(short(lint(second))).toEqual([]);
+    const groups = [{ id: 'A', members: [{ person: 'p1' }] }];
+
+    expect(short(lint(subject([rule('r', { alternatives })])))).toEqual([]);
+    expect(lint({ ...subject([rule('r', { alternatives })]), groups })[0]?.severity).toBe('error');
   });
 
   it('reports an uninterpreted forbidding rule as an error and an uninterpreted permitting rule as a warning', () => {

@@ -1,8 +1,8 @@
 import { readJsonText } from '../../shared/json-text.ts';
 import type { QuorumInput, Violation } from '../contract.ts';
 import { namesIn } from '../explain/named-ids.ts';
-import { parseInput } from '../input/parse.ts';
 import { asRecord } from '../input/values.ts';
+import { parseCase, stamped } from '../new-case.ts';
 import { bandFindings } from './bands.ts';
 import { endingFindings } from './endings.ts';
 import type { Finding, LintSubject, Severity } from './finding.ts';
@@ -22,7 +22,10 @@ const rank: Record<Severity, number> = { error: 0, warning: 1, info: 2 };
  * acts for every band, channel and product that the rules distinguish. Channel access is ignored. Pure.
  * Findings are sorted by severity, then by pointer.
  */
-export const lintRules = (subject: LintSubject, { days }: LintOptions): Finding[] =>
+export const lintRules = (subject: LintSubject, options: LintOptions): Finding[] =>
+  findingsOf(stamped(subject), options);
+
+const findingsOf = (subject: LintSubject, { days }: LintOptions): Finding[] =>
   [
     ...structureFindings(subject),
     ...bandFindings(subject),
@@ -58,7 +61,7 @@ export const parseLintSubject = (
       ok: false,
       violations: [{ pointer: '', message: 'expected an object with "groups" and "rules"' }],
     };
-  const parsed = parseInput({
+  const parsed = parseCase({
     act: { power: 'lint', amountCents: null, channel: 'lint' },
     // A placeholder, because `excludesRequester` is rejected in an input without a requester.
     requester: 'lint',

@@ -1,5 +1,5 @@
 import { plainCount } from '../../shared/wording/counted.ts';
-import type { Alternative, Group, Requirement, Rule } from '../contract.ts';
+import type { Group, Requirement, Rule } from '../contract.ts';
 import { compareTexts, isInside } from '../engine/rule-scope.ts';
 import type { Finding, LintCode, LintSubject, Severity } from './finding.ts';
 
@@ -82,35 +82,11 @@ const checkAlternatives = (
         members: membersAt(group, at),
         at,
       };
-      if (subject.version === undefined) checkMandatory(alternative, requirement, place, add);
       checkSize(requirement, place, add);
     }
 };
 
 type Place = { pointer: string; name: string; members: ReadonlySet<string>; at: string };
-
-/**
- * Warns if a mandatory person also counts towards a group. In version 1, "the president together with another
- * director", written as a mandatory president plus one director, lets the president sign alone, as both.
- * Version 2 requires two people unless the alternative sets `mandatoryCounts`.
- */
-const checkMandatory = (
-  { mandatory = [] }: Alternative,
-  { group, min }: Requirement,
-  { pointer, name, members }: Place,
-  add: Add,
-): void => {
-  const both = mandatory.filter((person) => members.has(person));
-  if (both.length === 0 || min === 'all') return;
-  const names = both.join(', ');
-  add(
-    'warning',
-    'mandatory_fills_place',
-    pointer,
-    `${name} is ambiguous: ${names} must sign and is also in group ${group}, and so counts among the ${min} required from the group. If the text says "together with others", the rule requires too few signers`,
-    `if others are meant, ${typeof min === 'number' ? `require ${min + both.length} of group ${group}` : `require a number of group ${group} that includes ${names}`}; if ${names} may be among them, no change is needed (version 2 states this with mandatoryCounts)`,
-  );
-};
 
 const checkSize = (
   { group, min, by }: Requirement,

@@ -77,13 +77,13 @@ describe('replay', () => {
     expect(back).toMatchObject({ effect: 'combinations', combinations: { gained: [], lost: [['p2']] } });
   });
 
-  it('replays a case stored in input format version 1 with version 2 semantics if the new rules declare version 2', async () => {
+  it('reads a case without a version as `decide` does, both before and after the change', async () => {
     const together: Rule = {
       ...rule(1),
       alternatives: [{ id: 'a', mandatory: ['p1'], requires: [{ group: 'A', min: 1 }] }],
     };
     const [result] = await run([caseOf(2, [together])], { version: 2, rules: [together] });
-    expect(result).toMatchObject({ effect: 'combinations', combinations: { lost: [['p1']], gained: [] } });
+    expect(result).toMatchObject({ before: 'quorum', effect: 'same' });
   });
 
   it('accepts stored inputs as JSON text', async () => {

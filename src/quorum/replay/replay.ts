@@ -2,18 +2,15 @@ import { isDeepStrictEqual } from 'node:util';
 import { readJsonText } from '../../shared/json-text.ts';
 import type { Group, Person, QuorumInput, Rule, Verdict, VerdictReason, Violation } from '../contract.ts';
 import { decideUnhashed } from '../engine/engine.ts';
-import { prepare } from '../engine/prepare.ts';
 import { isAbout } from '../engine/rule-scope.ts';
-import { type Summary, summarize } from '../engine/version-1.ts';
+import type { Summary } from '../engine/version-1.ts';
 import { namesIn } from '../explain/named-ids.ts';
 import { type ParsedInput, parseInput } from '../input/parse.ts';
 import { checkReferences } from '../input/references.ts';
+import { parseCase, stamped } from '../new-case.ts';
 
-/**
- * The change to apply to every case: it replaces all rules and, if given, all groups. `version` is that of
- * the new rules; with 2, version 1 cases are decided as version 2.
- */
-export type Change = { version?: 2 | 3; rules: Rule[]; groups?: Group[] };
+/** The change to apply to every case: it replaces all rules and, if given, all groups. `version` is that of the new rules. */
+export type Change = { version?: 2 | 3 | undefined; rules: Rule[]; groups?: Group[] };
 
 /**
  * The combinations of people that gained or lost the power to sign an act. `isWhole` is false if there were
@@ -77,11 +74,9 @@ export const parseChange = (text: string): ParsedChange => {
       violations.push({ pointer: `/${key}`, message: 'expected only "version", "rules" and "groups"' });
   const record: Record<string, unknown> = { ...value };
   const companies = namesIn(record.rules, ['for']);
-  const parsed = parseInput({
-    ...(Object.hasOwn(record, 'version') && {
-      version: record.version,
-      facts: namesIn(record.rules, ['needs', 'unless']).map((id) => ({ id, holds: null })),
-    }),
+  const parsed = parseCase({
+    ...(Object.hasOwn(record, 'version') && { version: record.version }),
+    facts: namesIn(record.rules, ['needs', 'unless']).map((id) => ({ id, holds: null })),
     at: '2000-01-01T00:00:00Z',
     act: { power: 'any', amountCents: null, channel: 'any' },
     requester: 'any',
@@ -130,23 +125,21 @@ const changedInput = (
   // The new rules replace the restrictions too. Groups of version 3 still need that version.
   const { version: _, restrictions: __, ...stored } = input;
   const version = input.version === 3 && !groups ? 3 : stated;
-  const changed: QuorumInput = {
+  const changed: QuorumInput = stamped({
     ...stored,
-    ...(version && {
-      version,
-      // Facts that the new rules need but the stored case lacks are added as unknown.
-      facts: [
-        ...(input.facts ?? []),
-        ...namesIn(rules, ['needs', 'unless'])
-          .filter((id) => !facts.has(id))
-          .map((id) => ({ id, holds: null })),
-      ],
-    }),
+    ...(version && { version }),
+    // Facts that the new rules need but the stored case lacks are added as unknown.
+    facts: [
+      ...(input.facts ?? []),
+      ...namesIn(rules, ['needs', 'unless'])
+        .filter((id) => !facts.has(id))
+        .map((id) => ({ id, holds: null })),
+    ],
     rules,
     groups: groups ?? input.groups,
     people: [...input.people, ...strangers],
-  };
-  if (strangers.length > 0 || version !== input.version) return parseInput(changed);
+  });
+  if (strangers.length > 0 || changed.version !== input.version) return parseInput(changed);
   // The case and the change were each validated, so only the references between them can be wrong.
   const violations: Violation[] = [];
   checkReferences(changed, violations);
@@ -167,17 +160,18 @@ export const caseReplayer = (change: Change): ((index: number, input: unknown) =
   // The people that the change names, who must be added to any case that lacks them.
   const named = namesIn(change, ['person', 'mandatory', 'notTogether', 'for']);
   return (index, input) => {
-    const stored = parseInput(input);
-    if (!stored.ok) return { index, error: { violations: stored.violations } };
-    const { context } = stored.input;
+    const parsed = parseCase(input);
+    if (!parsed.ok) return { index, error: { violations: parsed.violations } };
+    const stored = stamped(parsed.input);
+    const { context } = stored;
     const about = context === undefined ? {} : { context };
-    const changed = changedInput(stored.input, change, named);
+    const changed = changedInput(stored, change, named);
     if (!changed.ok) return { index, error: { violations: changed.violations }, ...about };
-    const then = summaryOf(stored.input);
+    const then = summaryOf(stored);
     const now = summaryOf(changed.input);
     const { verdict: before } = then;
     const { verdict: after, reasons } = now;
-    const combinations = compare([stored.input, changed.input], then, now);
+    const combinations = compare([stored, changed.input], then, now);
     const effect = effectOf(before, after);
     return {
       index,
@@ -198,10 +192,8 @@ const MAX_COMBINATIONS = 1_000;
  * Computes only the verdict and combinations, since the input hash and the other fields would be most of the
  * work.
  */
-const summaryOf = ({ signed: _, ...input }: QuorumInput): Summary => {
-  const asked = { ...input, limit: MAX_COMBINATIONS };
-  return input.version ? decideUnhashed(asked) : summarize(prepare(asked));
-};
+const summaryOf = ({ signed: _, ...input }: QuorumInput): Summary =>
+  decideUnhashed({ ...input, limit: MAX_COMBINATIONS });
 
 /**
  * Returns the sets that contain none of `others` as a subset. A set that contains one of `others` can sign

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { newCase } from '../../../test/quorum/case.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
-import { decide } from '../engine/engine.ts';
+import { decideNewCase } from '../new-case.ts';
 import { decideBody } from './decision-responses.ts';
 
 const valid = JSON.stringify(newCase());
-const decision = decide(newCase());
+const decision = decideNewCase(newCase());
 /** A case with a duplicate `rules` key, which would be valid for a parser that keeps the last duplicate. */
 const ambiguous = valid.replace('{', '{"rules":[],');
 

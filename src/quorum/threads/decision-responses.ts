@@ -8,6 +8,7 @@ import { decide } from '../engine/engine.ts';
 import { type Explained, type ExplainOptions, explainInParts, present } from '../explain/explain.ts';
 import type { Presentation } from '../explain/presentation-schema.ts';
 import { parseInput } from '../input/parse.ts';
+import { decideNewCase, parseCase } from '../new-case.ts';
 
 /** The response to a request body: RFC 8785 text, or why the body as a whole is invalid. */
 export type BodyResponse = { text: string } | { refused: Violation[] } | { unreadable: string };
@@ -28,6 +29,12 @@ export const presentDecision = ({ input, output, ...options }: DecisionToExplain
 export const decideInput = (input: QuorumInput, text = canonicalJson(input)): Decided | null => {
   const parsed = parseInput(input);
   return parsed.ok ? { input: text, output: decide(parsed.input, `sha256:${hash('sha256', text)}`) } : null;
+};
+
+/** Like `decideInput`, for a worker thread. Unlike a request body, the input is not stamped with a version. */
+export const decideText = (text: string): BodyResponse => {
+  const decided = decideInput(JSON.parse(text) as QuorumInput, text);
+  return decided ? { text: canonicalJson(decided.output) } : { refused: [] };
 };
 
 const maxCases = 1_000;
@@ -116,9 +123,9 @@ const sortByCase = (
 
 /** Validates and decides one case. @param read violations that the JSON parser already found in it. */
 const decideCase = (input: unknown, read: Violation[]): CaseAnswer => {
-  // `parseInput` would parse a string as JSON text, so a string is JSON-encoded first, and is then rejected
+  // `parseCase` would parse a string as JSON text, so a string is JSON-encoded first, and is then rejected
   // for not being an object.
-  const parsed = parseInput(typeof input === 'string' ? JSON.stringify(input) : input);
-  if (parsed.ok && read.length === 0) return { text: canonicalJson(decide(parsed.input)) };
+  const parsed = parseCase(typeof input === 'string' ? JSON.stringify(input) : input);
+  if (parsed.ok && read.length === 0) return { text: canonicalJson(decideNewCase(parsed.input)) };
   return { refused: [...read, ...(parsed.ok ? [] : parsed.violations)] };
 };

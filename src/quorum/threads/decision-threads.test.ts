@@ -6,11 +6,12 @@ import { newRandom } from '../../../test/quorum/random.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
 import { decide } from '../engine/engine.ts';
 import { explain } from '../explain/explain.ts';
+import { decideNewCase } from '../new-case.ts';
 import { DecisionFailure, openDecisions } from './decision-threads.ts';
 
 const bytesOf = (value: unknown): Uint8Array => Buffer.from(JSON.stringify(value));
 const small = newCase();
-const decided = { text: canonicalJson(decide(small)) };
+const decided = { text: canonicalJson(decideNewCase(small)) };
 const hard = largeCase(newRandom(1), { people: 40, groups: 6, overlap: 0.3, rules: 2, pairs: 30 });
 /** A batch that takes seconds; the tests that start it abort it. */
 const endless = bytesOf({ cases: new Array(1_000).fill(hard) });
@@ -23,7 +24,7 @@ afterAll(() => decisions.close());
 it('answers each of 70 small concurrent decision requests with its own decision', async () => {
   const asked = Array.from({ length: 70 }, (_, index) => newCase({ context: { index } }));
   const answers = await Promise.all(asked.map((one) => decisions.answer('one', bytesOf(one))));
-  expect(answers).toEqual(asked.map((one) => ({ text: canonicalJson(decide(one)) })));
+  expect(answers).toEqual(asked.map((one) => ({ text: canonicalJson(decideNewCase(one)) })));
 });
 
 it('decides small and large inputs passed as objects, and returns null for an invalid one', async () => {

@@ -52,10 +52,10 @@ export class DecisionFailure extends Error {
 }
 
 /**
- * A message to a worker thread: bodies to decide and decisions to explain. The thread replies to each, in
- * order.
+ * A message to a worker thread: bodies to decide, the canonical JSON of assembled inputs, and decisions to
+ * explain. The thread replies to each, in order.
  */
-export type ThreadRequest = readonly (Uint8Array | DecisionToExplain)[];
+export type ThreadRequest = readonly (Uint8Array | string | DecisionToExplain)[];
 /** A thread's reply to one request. */
 export type ThreadReply = { answer: BodyResponse | Explained } | { failure: string };
 
@@ -222,7 +222,7 @@ export const openDecisions = ({
   ): Promise<unknown> => {
     signal?.throwIfAborted();
     const tasks = waiting.get(client) ?? [];
-    const size = 'input' in asked ? asked.input.length : asked.length;
+    const size = typeof asked !== 'string' && 'input' in asked ? asked.input.length : asked.length;
     const before = tasks.reduce((sum, one) => sum + one.size, 0);
     if (before > 0 && before + size > maxWaitingBytes) throw tooMuchWaiting();
     const task: Task = { ...Promise.withResolvers<unknown>(), asked, size };
@@ -250,7 +250,7 @@ export const openDecisions = ({
       const text = canonicalJson(input);
       if (isQuick(input.people, text) && microsPerTick < maxMicrosPerTick)
         return runInline(() => decideInput(input, text));
-      const answer = (await enqueue(client, Buffer.from(text), signal)) as BodyResponse;
+      const answer = (await enqueue(client, text, signal)) as BodyResponse;
       return 'text' in answer ? { input: text, output: JSON.parse(answer.text) as QuorumOutput } : null;
     },
     explain: async (client, decision, signal) =>

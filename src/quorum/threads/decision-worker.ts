@@ -2,7 +2,7 @@ import { existsSync, readlinkSync } from 'node:fs';
 import { getPriority, setPriority } from 'node:os';
 import { basename } from 'node:path';
 import { parentPort } from 'node:worker_threads';
-import { decideBody, explainDecision } from './decision-responses.ts';
+import { decideBody, decideText, explainDecision } from './decision-responses.ts';
 import type { ThreadReply, ThreadRequest } from './decision-threads.ts';
 
 // Worker thread of `openDecisions`, which handles requests sequentially.
@@ -21,6 +21,7 @@ parentPort?.on('message', (all: ThreadRequest) => {
 
 const answer = (request: ThreadRequest[number]): ThreadReply => {
   try {
+    if (typeof request === 'string') return { answer: decideText(request) };
     return { answer: request instanceof Uint8Array ? decideBody(request) : explainDecision(request) };
   } catch (error) {
     return { failure: error instanceof Error ? (error.stack ?? error.message) : String(error) };

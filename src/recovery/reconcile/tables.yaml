@@ -35,6 +35,7 @@ reapplied:
   segredos_instalacao: [secret.rotation]
   table_retention: [lake.retention]
   usos_de_limite: [desk.uses]
+  approval_uses: [desk.approval-uses]
 
 # Lost changes are listed for a person to repeat. A mandate blocks its orders until then.
 reported:
@@ -138,6 +139,7 @@ back:
   - recovery_state
   - released_files
   - review_owners
+  - review_subjects
   - revisoes
   - revisoes_decisao
   - run_tasks

@@ -35,7 +35,7 @@ export const PendingChanges = ({
       <p>
         {data.awaitPendingChanges
           ? 'Quem perde poderes fica com a assinatura a confirmar até a decisão. Os demais podem concluir a ordem.'
-          : 'A assinatura de quem perde poderes pode deixar de valer. Aguarde a decisão, ou peça a de outra pessoa.'}
+          : 'Se a perda tem data anterior à assinatura, esta fica a confirmar até a decisão. Os demais podem concluir a ordem.'}
       </p>
       {changes.map(({ id, reason }) => (
         <Link key={id} to="/empresas/alteracoes/$changeId" params={{ changeId: id }} className="link">

@@ -110,7 +110,7 @@ const areaParts: KindSpec['parts'] = {
     }),
     field('flag', 'awaitPendingChanges', 'Assinatura aguarda alteração pendente', {
       unset: 'não',
-      hint: 'Se uma proposta tira poderes de quem assinou, a assinatura só conta após a decisão.',
+      hint: 'A assinatura aguarda também a proposta que só tiraria os poderes depois dela.',
     }),
     field('integer', 'draftRetentionDays', 'Dias de guarda dos rascunhos', { unset: '30' }),
     field('integer', 'evidenceRetentionDays', 'Dias de guarda das evidências', { unset: '3.650' }),

@@ -1,5 +1,5 @@
 import { hash } from 'node:crypto';
-import type { Fact, Membership, Rule } from '../../../quorum/contract.ts';
+import type { Fact, Membership, QuorumInput, Reservation, Rule } from '../../../quorum/contract.ts';
 import { canonicalJson } from '../../../shared/canonical-json.ts';
 
 /**
@@ -27,3 +27,22 @@ export const hashesOfRule = (rule: Rule): string[] => {
   const { text: _, ...withoutText } = rule;
   return [aboutRule(rule), hashOf(rule), hashOf(withoutText)];
 };
+
+const reservationsAbout = (owner: object, reservations: readonly Reservation[] = []): object[] =>
+  reservations.flatMap((one, index) => (one.kind === 'other' ? { ...owner, index, ...one } : []));
+
+/** Returns a hash of everything in an order's inputs that a reviewer could be asked about, with its place. */
+export const subjectsOf = (inputs: readonly QuorumInput[]): string[] =>
+  inputs.flatMap(({ facts = [], rules, people, groups }, party) =>
+    [
+      ...facts.filter(({ holds }) => holds === null).map(aboutFact),
+      ...rules.filter(({ coverage }) => coverage === 'unknown').map(aboutRule),
+      ...people.flatMap(({ id, reservations }) => reservationsAbout({ person: id }, reservations)),
+      ...groups.flatMap(({ id: group, members }) =>
+        members.flatMap((member) => [
+          ...(member.extension?.status === 'unconfirmed' ? [aboutTerm(group, member)] : []),
+          ...reservationsAbout({ group, person: member.person }, member.reservations),
+        ]),
+      ),
+    ].map((subject) => hashOf({ party, subject })),
+  );

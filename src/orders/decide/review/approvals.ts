@@ -5,6 +5,7 @@ import type { QuorumInput } from '../../../quorum/contract.ts';
 import { parseInput } from '../../../quorum/quorum.ts';
 import { canonicalJson } from '../../../shared/canonical-json.ts';
 import type { Act } from '../../request/request.ts';
+import { type Claimant, isShared, usedUpApprovals } from '../approval-ceilings.ts';
 import { applyResolutions, type BoundResolution } from './resolution.ts';
 
 type Order = { request: Act; at: Date };
@@ -76,23 +77,42 @@ const withoutContact = (settlement: unknown): unknown => {
   return rest;
 };
 
+const usedUpNote = 'o que resta do teto da aprovação registrada não basta para esta ordem';
+
+/** The engine input is given to third parties, so it does not name the company that gave an approval. */
+const withoutCompany = ({ sharedCeiling: _, ...approval }: Extract<Approval, { fact: string }>): Approval =>
+  approval;
+
 /**
  * Fills in the conditions that rules depend on (`facts`, such as a board's approval) whose value is unknown
  * in an engine input, from the recorded approvals that cover the order. A refusal prevails over an approval.
+ * If other orders have used up the approval's ceiling, the fact stays unknown, and its wording says why.
  */
 export const withApprovedFacts = (
   input: QuorumInput,
   approvals: readonly Approval[],
-  order: Order,
+  order: Order & Claimant,
 ): QuorumInput => {
   if (!input.facts || approvals.length === 0) return input;
+
+  const usedUp = usedUpApprovals(approvals, order);
+  const usable = [
+    ...approvals.filter((one) => !isShared(one)),
+    ...approvals.filter((one) => isShared(one) && !usedUp.includes(one)),
+  ];
+
   let result = input;
   const facts = input.facts.map((fact) => {
     if (fact.holds !== null) return fact;
-    const approval = approvalOfFact(approvals, fact.id, order);
-    if (!approval) return fact;
-    result = recorded(result, approval);
-    return { ...fact, holds: approval.holds, to: approval.to };
+
+    const approval = approvalOfFact(usable, fact.id, order);
+    if (approval) {
+      result = recorded(result, withoutCompany(approval));
+      return { ...fact, holds: approval.holds, to: approval.to };
+    }
+
+    const isUsedUp = approvalOfFact(usedUp, fact.id, order) !== undefined;
+    return isUsedUp ? { ...fact, text: `${fact.text ?? fact.id} (${usedUpNote})` } : fact;
   });
   return { ...result, facts };
 };

@@ -118,7 +118,7 @@ export const reviewSchema = z.strictObject({
     .max(64)
     .optional()
     .describe(
-      'The `digest` of the questions that were answered. If they have changed since, the review gets 409.',
+      'The `digest` of the questions that were answered. If they have changed since, the review gets 409. Without it, the review gets 409 if they have changed while the order waited.',
     ),
   keep: z
     .strictObject({
@@ -131,7 +131,10 @@ export const reviewSchema = z.strictObject({
         .describe(
           "Max amount per order; null for no limit. Default: this order's amount. A higher one applies once a second person approves it (`GET /v1/reviews/ceilings`).",
         ),
-      sameContract: z.boolean().optional().describe("Only for orders with this order's `contractId`."),
+      sameContract: z
+        .boolean()
+        .optional()
+        .describe("Only for orders with this order's `contractId`. Default: true, if it has one."),
     })
     .optional()
     .describe(

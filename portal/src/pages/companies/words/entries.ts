@@ -79,7 +79,9 @@ export const personWords = (entry: MandateRepresentative, names: Names): string 
 export const approvalWords = (approval: MandateApproval, names: Names): string =>
   given([
     `${upperFirst(names[approval.fact] ?? approval.fact)}${approval.holds === false ? ': negada' : ''}`,
-    approval.upTo ? `até ${reais(approval.upTo)} por ordem` : 'qualquer valor',
+    approval.upTo
+      ? `até ${reais(approval.upTo)} ${approval.perOrder || approval.holds === false ? 'por ordem' : 'no total'}`
+      : 'qualquer valor',
     citedTermWords(approval, approval.instrument, names),
     ...scopeWords(approval, names),
     approval.contract && `contrato ${approval.contract}`,

@@ -115,7 +115,6 @@ const warnings: Names = {
 
 /** Findings that correct work also gets, and that have no remedy. */
 const remarks: Names = {
-  mandatory_fills_place: 'Uma pessoa obrigatória também conta no cargo exigido.',
   redundant_alternative: 'Uma alternativa desta regra não acrescenta nada.',
   unread_rule: 'Um revisor precisa ler esta regra.',
   clause_binds: 'Esta regra manda as ordens para revisão, mesmo as que outra regra permite.',
