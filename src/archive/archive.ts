@@ -62,10 +62,5 @@ export const loadArchiveReconciliation = (): Promise<typeof import('./reconcile/
 export { currentArchivedOrders } from './table/current-view.ts';
 
 /** Loads what the commands for legal holds and retention need from the archive. */
-export const loadAreaCommands = async () => {
-  const [{ holdCommand }, { checkArea, kindOfId }] = await Promise.all([
-    import('./commands/admin.ts'),
-    import('./commands/area-check.ts'),
-  ]);
-  return { holdCommand, checkArea, kindOfId };
-};
+export const loadAreaCommands = (): Promise<typeof import('./commands/area-check.ts')> =>
+  import('./commands/area-check.ts');

@@ -52,7 +52,6 @@ Examples:
   lastro archive restore --area CRD01 --month 2025-03 --dry-run
   lastro archive compact --dry-run
   lastro archive area CRD01 --older-than 1y
-  lastro archive hold CRD01 --reason "Processo 123"
   lastro archive expired --area CRD01
   lastro archive lifecycle
   lastro archive erase --client cli_… --reference LGPD-118 --dry-run

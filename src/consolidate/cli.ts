@@ -89,7 +89,7 @@ Exit codes: 0 success, 1 the run failed or another run has locked the table, 2 i
 const addSchedules = (command: Command, context: CliContext): void => {
   const schedule = command
     .command('schedule')
-    .description('manage scheduled consolidations')
+    .description('schedule a consolidation; `lastro schedules` lists and removes schedules')
     .addHelpText(
       'after',
       `
@@ -98,8 +98,8 @@ A worker (lastro up, lastro worker) starts each run in a separate process. Runs 
 Examples:
   lastro consolidate schedule add s3://kconnect/topics --table kconnect.events --cron "*/5 * * * *"
   lastro consolidate schedule add ./kconnect --table kconnect.events --cron "30 2 * * *" --domains ./domains
-  lastro consolidate schedule list
-  lastro consolidate schedule remove --table kconnect.events`,
+  lastro schedules --kind consolidate
+  lastro schedules remove consolidate kconnect.events`,
     );
   runOptions(effect(schedule.command('add'), 'writes', { createsDatabase: true }))
     .description('create or replace the schedule of a table')
@@ -107,19 +107,6 @@ Examples:
     .option('--cron <expression>', 'cron expression in UTC: minute, hour, day, month, day of week')
     .action(async (source: string, _: unknown, child: Command) =>
       (await loadSchedules()).addScheduleCommand(context, source, child.optsWithGlobals<ScheduleOptions>()),
-    );
-  effect(schedule.command('list'), 'reads')
-    .description('list the schedules with their last runs')
-    .option(...jsonOption)
-    .action(async (_: unknown, child: Command) =>
-      (await loadSchedules()).listSchedulesCommand(context, child.optsWithGlobals()),
-    );
-  effect(schedule.command('remove'), 'writes')
-    .description('remove the schedule of a table')
-    .option(tableOption, 'table whose schedule to remove')
-    .option(...jsonOption)
-    .action(async (_: unknown, child: Command) =>
-      (await loadSchedules()).removeScheduleCommand(context, child.optsWithGlobals()),
     );
 };
 

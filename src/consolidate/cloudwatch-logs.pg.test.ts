@@ -1,6 +1,7 @@
 // @module-tag slow
 import { gzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
+import { listQuarantine } from '../../test/consolidate/quarantine.ts';
 import { firehoseKey, firehoseObject, logRecord } from '../../test/files/aws-files.ts';
 import {
   type ConsolidateFixture,
@@ -9,7 +10,7 @@ import {
 } from '../../test/services/builders/consolidate.ts';
 import { type ConsolidateDeps, consolidate } from './consolidate.ts';
 import { replayQuarantine } from './replay.ts';
-import { listQuarantine, showQuarantined } from './writing/quarantine.ts';
+import { showQuarantined } from './writing/quarantine.ts';
 
 let fixture: ConsolidateFixture;
 eachTestConsolidates((made) => {

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { listQuarantine } from '../../test/consolidate/quarantine.ts';
 import {
   type ConsolidateFixture,
   eachTestConsolidates,
@@ -17,7 +18,6 @@ import { listRuns } from '../platform/jobs/runs.ts';
 import { transaction } from '../platform/postgres/pool.ts';
 import { consolidate } from './consolidate.ts';
 import { countGaps, ingestedOffsets, type OffsetRange, openRanges, storeOffsets } from './writing/offsets.ts';
-import { listQuarantine } from './writing/quarantine.ts';
 import { parsePartitionBy } from './writing/tables.ts';
 
 let database: TestDatabase;

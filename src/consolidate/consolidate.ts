@@ -24,7 +24,7 @@ export {
 export { checkConsolidation, domainsOf } from './definitions.ts';
 export { type DomainNode, domainNode, domainTable } from './domains/graph.ts';
 export type { Domain } from './domains/models.ts';
-export { currentFolder } from './domains/stored-folder.ts';
+export { currentFolder, withCurrentFolder } from './domains/stored-folder.ts';
 export { draftEmptyEvents, draftEvents, prepareDomain } from './drafts.ts';
 export { forgetConsolidation, scheduleWriting } from './dropping.ts';
 export type { Failpoint, Report } from './ingest-batch.ts';

@@ -17,6 +17,7 @@ import { workOnRuns } from '../platform/jobs/work.ts';
 import { acquireLease, releaseLease } from '../platform/ledger/leases.ts';
 import { silentLog } from '../platform/log.ts';
 import { transaction } from '../platform/postgres/pool.ts';
+import { register as registerSchedules } from '../entry/commands/schedules.ts';
 import { register } from './cli.ts';
 import { consolidateQueues, consolidateRun } from './jobs.ts';
 import { leaseName } from './runs.ts';
@@ -41,6 +42,8 @@ afterAll(async () => {
 
 const lastro = async (...args: string[]): Promise<string> =>
   (await runCommand(register, ['consolidate', 'schedule', ...args], { pool: database.pool })).stdout;
+const schedules = async (...args: string[]): Promise<string> =>
+  (await runCommand(registerSchedules, ['schedules', ...args], { pool: database.pool })).stdout;
 const inbox = (): string => join(folder, 'inbox');
 
 describe('consolidation schedules', () => {
@@ -49,14 +52,13 @@ describe('consolidation schedules', () => {
     await lastro('add', inbox(), '--table', 'kconnect.other', '--cron', '0 2 * * *');
     await lastro('add', inbox(), '--table', 'kconnect.events', '--cron', '*/10 * * * *', '--batch-mb', '5');
     const source = `file://${inbox()}`;
-    expect(JSON.parse(await lastro('list', '--json'))).toEqual([
-      { source, table: 'kconnect.events', cron: '*/10 * * * *', batchMb: 5, lastRun: null },
-      { source, table: 'kconnect.other', cron: '0 2 * * *', lastRun: null },
-    ]);
-    await lastro('remove', '--table', 'kconnect.other');
-    expect(await lastro('list')).toContain('kconnect.events');
-    expect(await lastro('list')).not.toContain('kconnect.other');
-    await expect(lastro('remove', '--table', 'kconnect.other')).rejects.toThrow('has no schedule');
+    const listed = async () =>
+      JSON.parse(await schedules('--kind', 'consolidate', '--json')).map(({ cron, input }) => ({ cron, ...input }));
+    const events = { source, table: 'kconnect.events', cron: '*/10 * * * *', batchMb: 5 };
+    expect(await listed()).toEqual([events, { source, table: 'kconnect.other', cron: '0 2 * * *' }]);
+    await schedules('remove', 'consolidate', 'kconnect.other');
+    expect(await listed()).toEqual([events]);
+    await expect(schedules('remove', 'consolidate', 'kconnect.other')).rejects.toThrow('not found');
   });
 
   it('finds the domains of a schedule in the current configuration folder', async () => {
@@ -67,9 +69,7 @@ describe('consolidation schedules', () => {
       vi.stubEnv('LASTRO_CONFIG_ROOT', join(folder, 'old'));
       await lastro('add', inbox(), '--table', 'a.moved', '--cron', '0 2 * * *', '--domains', domains);
       const [added] = await scheduledRuns(jobs, consolidateRun);
-      await lastro('remove', '--table', 'a.moved');
-      // Earlier releases use the stored path as it is.
-      expect(resolve(added?.input.domains ?? '')).toBe(domains);
+      await schedules('remove', 'consolidate', 'a.moved');
 
       vi.stubEnv('LASTRO_CONFIG_ROOT', join(folder, workerConfig));
       return added && consolidateRun.command(added.input);

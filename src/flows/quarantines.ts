@@ -31,6 +31,8 @@ export type QuarantineEntry = {
   readonly key: string;
   /** The index, line or offset within the source. A string, because an offset can exceed 2^53. */
   readonly position: string;
+  /** The byte at which a consolidated document is invalid. Null for the other kinds. */
+  readonly faultAt: number | null;
   readonly runId: string | null;
   readonly quarantinedAt: string;
 };
@@ -44,7 +46,7 @@ export type QuarantineCount = Pick<QuarantineEntry, 'kind' | 'table' | 'reason'>
 const isoTime = (sql: string): string =>
   `strftime(make_timestamp(epoch_us(${sql})), '%Y-%m-%dT%H:%M:%S.%gZ')`;
 
-const entryColumns = `id, reason, message, key, position::VARCHAR AS position, "runId", ${isoTime('"quarantinedAt"')} AS "quarantinedAt"`;
+const entryColumns = `id, reason, message, key, position::VARCHAR AS position, "faultAt"::DOUBLE AS "faultAt", "runId", ${isoTime('"quarantinedAt"')} AS "quarantinedAt"`;
 
 /** An entry with the column at fault, if it has one, and the start of its content as text. */
 export type QuarantineSample = QuarantineEntry & { readonly column: string | null; readonly content: string };

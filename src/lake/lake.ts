@@ -346,7 +346,6 @@ export {
 export { describePlacement, type Placement, placeModel } from './sql-models/choose-engine.ts';
 export { fixClock, readsClock } from './sql-models/clock.ts';
 export { changedColumns } from './sql-models/columns.ts';
-export { reviewEarlierBuild } from './sql-models/earlier-builds.ts';
 export { checkEngine, type EngineCheck, type TableCheck } from './sql-models/engine-check.ts';
 export { describeCycle, downstream, inDependencyOrder, upstream } from './sql-models/graph.ts';
 export { whyAlwaysComputeAll, whyComputeAll } from './sql-models/incremental/choose-part.ts';

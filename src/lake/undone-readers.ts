@@ -111,18 +111,16 @@ const restoredMetadata = async ({ store }: Lake, { metadata }: Table, at: Date):
  * After a database restore: revokes again any read access to tables that had been revoked since the restore
  * point. Read permissions are stored in each table's metadata, and the discarded metadata files are still in
  * the object store, so this needs no journal entry.
- * @param undeclared who may read a table that declares no read permissions
  * @param except a table to leave as it is
  */
 export const narrowUndoneReaders = async (
   lake: Lake,
   period: Period,
-  undeclared: Readers,
   except?: string,
 ): Promise<Undone[]> => {
   const readersOf = ({ properties }: TableMetadata): Readers => {
     const declared = declaredReaders(properties);
-    return declared === 'legacy' ? 'lake' : declared === 'undeclared' ? undeclared : declared;
+    return declared === 'legacy' ? 'lake' : declared === 'undeclared' ? 'admin' : declared;
   };
   const undone: Undone[] = [];
   for (const name of (await listTables(lake)).map(formatTableName)) {

@@ -4,7 +4,6 @@ import {
   readersProperty,
   requireLineage,
   requireTransactions,
-  reviewEarlierBuild,
 } from '../lake/lake.ts';
 import { runLeaseFor } from '../platform/jobs/run-lease.ts';
 import { trackRun } from '../platform/jobs/runs.ts';
@@ -169,7 +168,6 @@ export const claimTables = async (
   for (const gold of pipeline.gold ?? []) {
     const model = goldModel(pipeline, gold, []);
     await requireLineage(deps.pool, await claimModelTable(deps, model));
-    await reviewEarlierBuild(deps, model);
   }
 
   return (await storedReaders(deps, pipeline)).filter(({ readers }, at) => readers !== before[at]?.readers);

@@ -41,7 +41,7 @@ it('no command removes the schedule of a declared consolidation', async () => {
 
 it('a declared consolidation hides the stored schedule while the file has its entry', async () => {
   const listed = async () =>
-    JSON.parse((await project.lastro('consolidate', 'schedule', 'list', '--json')).stdout);
+    JSON.parse((await project.lastro('schedules', '--kind', 'consolidate', '--json')).stdout);
   await project.lastro(
     'consolidate',
     'schedule',

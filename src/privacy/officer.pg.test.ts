@@ -235,7 +235,7 @@ describe('legal holds', () => {
     await replayErasures(journal, backlog);
     await replayLakeErasures({ journal, config, lake }, backlog).finally(close);
 
-    await lastro('archive', 'hold', 'JUR01', '--reason', 'Processo 7');
+    await lastro('hold', 'JUR01', '--reason', 'Processo 7');
     expect(await desk.erase(her.cpf)).toMatchObject({
       exitCode: 1,
       holds: [{ id: 'JUR01', kept: [{ id: cnpj }, { id: 'credito.parcelas' }] }],

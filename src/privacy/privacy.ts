@@ -134,22 +134,6 @@ Examples:
     );
 };
 
-/** Adds `lastro archive hold`. */
-export const registerAreaHold = (archive: Command, context: CliContext): void => {
-  effect(archive.command('hold'), 'writes', { onlyWith: ['reason', 'release'] })
-    .description(
-      'set or release a legal hold on an area; `lastro hold` also takes orders, companies and people',
-    )
-    .argument('<id>', 'area id')
-    .option('--reason <text>', 'set the hold, with this reason')
-    .option('--release', 'release the hold')
-    .option('--dry-run', 'validate the options without changing anything')
-    .option(...jsonOption)
-    .action(async (id, options) =>
-      (await import('./holds/command.ts')).areaHoldCommand(context, id, options),
-    );
-};
-
 /** Adds `lastro retention`. */
 export const registerRetention = (program: Command, context: CliContext): void => {
   effect(program.command('retention'), 'writes', { printsOutcome: true, onlyWith: ['period', 'apply'] })

@@ -64,12 +64,9 @@ const setPeriod = async (context: CliContext, areaId: string, period: string, op
   const [config, db, months] = [context.config(), await context.postgres(), parsePeriod(period)];
   await requireReconciled(context, 'retention periods');
   const { checkArea } = await loadAreaCommands();
-  const protection = {
-    rule: 'retention period',
-    commandFor: (id: string) => `lastro retention ${id} --period ${period}`,
-  };
+  const commandFor = (id: string) => `lastro retention ${id} --period ${period}`;
   const warning = await withOpened(openConfiguredLake({ config, pool: db }), ({ lake }) =>
-    checkArea({ db, lake }, areaId, protection),
+    checkArea({ db, lake }, areaId, commandFor),
   );
   if (warning) await write(context.stderr, `warning: ${warning}\n`);
 

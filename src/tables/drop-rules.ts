@@ -56,7 +56,7 @@ export const dropRuleOf = ({ config, pool }: { config: Config; pool: Pool }, tab
           if (schedule?.isDeclared) return 'consolidations.yml still declares it; first remove that entry';
           return (
             schedule &&
-            `a schedule still writes it; first run \`lastro consolidate schedule remove --table ${name}\``
+            `a schedule still writes it; first run \`lastro schedules remove consolidate ${name}\``
           );
         },
       };

@@ -116,7 +116,7 @@ it('the domains of a consolidated table follow a deletion, and both can be dropp
   );
   for (const table of ['k.eventos', 'k.numeros'])
     await expect(drop(table)).rejects.toThrow('still writes it');
-  await t.lastro('consolidate', 'schedule', 'remove', '--table', 'k.eventos');
+  await t.lastro('schedules', 'remove', 'consolidate', 'k.eventos');
   await expect(drop('k.eventos')).rejects.toThrow('k.numeros read k.eventos');
   await expect(t.lastro('table', 'drop', 'k.numeros', '--yes')).rejects.toThrow('--force');
 

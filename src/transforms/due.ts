@@ -1,5 +1,4 @@
 /** Decides which transforms a worker refreshes now. */
-import { reviewEarlierBuild } from '../lake/lake.ts';
 import { isUnattended } from '../platform/jobs/retry-policy.ts';
 import type { Run } from '../platform/jobs/runs.ts';
 import { type GraphDeps, isFile, transformGraph } from './graph.ts';
@@ -41,7 +40,6 @@ export const dueTransforms = async (deps: GraphDeps, { ignoresPauses = false } =
   const due: string[] = [];
 
   for (const node of (await transformGraph(deps)).filter(isFile)) {
-    if (node.transform) await reviewEarlierBuild(deps, node.transform.model);
 
     const { state } = await stateOf(deps, node);
     if (state === 'current' || state === 'waiting') continue;

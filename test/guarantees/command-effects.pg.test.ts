@@ -41,10 +41,9 @@ it('every command that inherits --dry-run previews, only reads, or refuses it', 
   expect(accepting.map(([name]) => name)).toEqual([
     'lastro consolidate rollback',
     'lastro consolidate runs',
-    'lastro consolidate schedule list',
     'lastro load rollback',
   ]);
-  expect(refusing.map(([name]) => name)).toContain('lastro consolidate schedule remove');
+  expect(refusing.map(([name]) => name)).toContain('lastro consolidate schedule add');
 
   for (const [name, { registeredArguments }] of refusing) {
     const words = [...name.split(' ').slice(1), ...registeredArguments.map(() => 'x')];

@@ -97,7 +97,6 @@ const readingCommands = [
   'archive status',
   'consolidate events --table k.events --dry-run',
   'consolidate runs',
-  'consolidate schedule list',
   'dashboard list',
   'drill list',
   'hold',

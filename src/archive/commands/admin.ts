@@ -317,14 +317,11 @@ export const compactCommand = (
 type AreaOptions = Json & {
   olderThan?: string;
   retentionMonths?: string;
-  hold?: string;
-  release?: boolean;
   dryRun?: boolean;
 };
 
 const areaChange = (options: AreaOptions): AreaChange => {
-  const { olderThan, retentionMonths, hold, release } = options;
-  if (hold !== undefined && release) throw new ExpectedError('expected --reason or --release, found both');
+  const { olderThan, retentionMonths } = options;
   if (olderThan !== undefined && olderThan !== 'default') parseAge(olderThan);
   if (retentionMonths !== undefined && !/^([1-9]\d{0,3}|none)$/.test(retentionMonths)) {
     throw new ExpectedError(`expected months or "none" for --retention-months, found ${retentionMonths}`);
@@ -333,17 +330,6 @@ const areaChange = (options: AreaOptions): AreaChange => {
   return {
     olderThan: olderThan === 'default' ? null : olderThan,
     retentionMonths: retentionMonths === 'none' ? null : months,
-    hold: release ? null : hold === undefined ? undefined : { reason: hold },
-  };
-};
-
-/** The protection that a change sets, if any. Lifting one is never checked, so that a mistake can be undone. */
-const protectionOf = ({ hold, retentionMonths }: AreaChange): Parameters<typeof checkArea>[2] | undefined => {
-  if (hold) return { rule: 'legal hold', commandFor: (id) => `lastro archive hold ${id} --reason TEXT` };
-  if (!retentionMonths) return undefined;
-  return {
-    rule: 'retention period',
-    commandFor: (id) => `lastro archive area ${id} --retention-months ${retentionMonths}`,
   };
 };
 
@@ -355,18 +341,19 @@ export const areaCommand = (
 ): Promise<void> =>
   withArchive(context, async ({ pool, lake, clock, journal }) => {
     const change = areaChange(options);
-    const protection = protectionOf(change);
+    const commandFor = (id: string): string => `lastro archive area ${id} --retention-months ${change.retentionMonths}`;
+    // Removing a period is never checked, so that a mistake can be undone.
     const warning =
       areaId !== undefined &&
-      (protection
-        ? await checkArea({ db: pool, lake }, areaId, protection)
+      (change.retentionMonths
+        ? await checkArea({ db: pool, lake }, areaId, commandFor)
         : change.olderThan && (await checkAgedArea(pool, areaId)));
     if (Object.values(change).some((value) => value !== undefined)) {
       if (areaId === undefined) throw new ExpectedError('expected the id of an area to change');
       if (!options.dryRun) {
         // Refuse the change if the database was restored and is behind the journal, since its area rules are
-        // outdated. If the object store is unavailable, skip that check, so that a legal hold can still be
-        // placed.
+        // outdated. If the object store is unavailable, skip that check, so that a retention period can still
+        // be set.
         if (await isBehind(journal).catch(() => false)) throw new DatabaseBehindError();
         await transaction(pool, (tx) => changeArea(tx, areaId, change, { by: operator(), now: clock() }));
         await publishOrWarn(context);
@@ -389,21 +376,6 @@ export const areaCommand = (
         `note: this period applies to archived DynamoDB orders. Desk orders are kept at least as long, but none for less than before; for that, run \`lastro retention ${areaId} --period ${change.retentionMonths}mo\`\n`,
       );
   });
-
-/** `lastro archive hold ID`. Without `--reason` or `--release` it only shows the area's rules, and warns of that. */
-export const holdCommand = async (
-  context: CliContext,
-  areaId: string,
-  { reason, ...options }: Json & { reason?: string; release?: boolean; dryRun?: boolean },
-): Promise<void> => {
-  await areaCommand(context, areaId, { ...options, hold: reason });
-  if (reason !== undefined || options.release) return;
-  const areas = await listAreas(await context.postgres());
-  const state = areas.some((rules) => rules.areaId === areaId && rules.hold)
-    ? 'is under a legal hold; --release lifts it'
-    : 'has NO legal hold; --reason TEXT sets one';
-  await write(context.stderr, `warning: nothing was changed: ${areaId} ${state}\n`);
-};
 
 /** Prints the public keys that verify receipts: `lastro archive keys > keys.json`. */
 export const keysCommand = (context: CliContext): Promise<void> =>

@@ -39,14 +39,14 @@ export const kindOfId = async (deps: Deps, id: string): Promise<'area' | 'order'
 };
 
 /**
- * Checks the id that a legal hold or a retention period is about to be set on. Returns a warning if it is no known
+ * Checks the id that a retention period is about to be set on. Returns a warning if it is no known
  * area; an area may be protected before its first order arrives. `commandFor` gives the same command for another id.
  * @throws ExpectedError if the id is an order's, or a CPF or CNPJ
  */
 export const checkArea = async (
   deps: Deps,
   id: string,
-  { rule, commandFor }: { readonly rule: string; readonly commandFor: (areaId: string) => string },
+  commandFor: (areaId: string) => string,
 ): Promise<string | undefined> => {
   const areas = await knownAreas(deps.db);
   if (areas.includes(id)) return undefined;
@@ -54,14 +54,14 @@ export const checkArea = async (
   const areaId = await areaOfOrder(deps, id);
   if (areaId !== undefined)
     throw new ExpectedError(
-      `nothing was changed: ${id} is an order, and a ${rule} covers a whole area. To protect it with its area, run \`${commandFor(areaId)}\``,
+      `nothing was changed: ${id} is an order, and a retention period covers a whole area. To protect it with its area, run \`${commandFor(areaId)}\``,
     );
   if (readDocument(id) !== undefined)
     throw new ExpectedError(
-      `nothing was changed: that is a CPF or CNPJ, and a ${rule} covers a whole area. The report \`client-orders\` shows the areas of a customer's orders; for each, run \`${commandFor('AREA')}\``,
+      `nothing was changed: that is a CPF or CNPJ, and a retention period covers a whole area. The report \`client-orders\` shows the areas of a customer's orders; for each, run \`${commandFor('AREA')}\``,
     );
 
-  return unknownAreaText(id, areas, `this ${rule} protects no order yet`);
+  return unknownAreaText(id, areas, 'this retention period protects no order yet');
 };
 
 /** Returns a warning if an age for archiving is about to be set on an id that is no known area. */

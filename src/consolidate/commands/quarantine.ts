@@ -17,7 +17,6 @@ import { declaredOptions } from './consolidate.ts';
 export type QuarantineOptions = QuarantineFilter & {
   table: string;
   json?: boolean;
-  limit?: number;
   file?: string;
   domains?: string;
   schema?: string;
@@ -30,16 +29,6 @@ const checkEvents = async ({ lake }: CommandDeps, table: string): Promise<void> 
   if (await findTable(lake, table)) return;
   throw new ExpectedError(`table ${table} not found; see lastro tables`, 1);
 };
-
-/** `lastro quarantine list` */
-export const listCommand = (context: CliContext, options: QuarantineOptions): Promise<void> =>
-  withDeps(context, {}, async (deps) => {
-    await checkEvents(deps, options.table);
-    const found = await listQuarantine(deps, options.table, options, options.limit);
-    const line = ({ id, reason, faultAt, rawBytes, objectKey, position }: Quarantined): string =>
-      `${id}  ${reason.padEnd(13)}  ${plainCount(rawBytes, 'byte')}  ${objectKey}#${position} at byte ${faultAt}`;
-    await writeOutput(context, options.json, found, found.map(line).join('\n') || 'The quarantine is empty.');
-  });
 
 /** `lastro quarantine show` */
 export const showCommand = (context: CliContext, id: string, { table }: QuarantineOptions): Promise<void> =>

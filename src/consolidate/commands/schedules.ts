@@ -50,36 +50,6 @@ export const addScheduleCommand = async (
   await writeOutput(context, options.json, { cron, ...withCurrentFolder(input) }, text);
 };
 
-/** `lastro consolidate schedule list` */
-export const listSchedulesCommand = async (
-  context: CliContext,
-  { json }: { json?: boolean },
-): Promise<void> => {
-  const pool = await context.postgres();
-  const schedules = await scheduledConsolidations(pool, context.config());
-  const shown = await Promise.all(
-    schedules.map(async ({ cron, input, isDeclared }) => {
-      const only = { kinds: [consolidateRun.name], subject: input.table, limit: 1 };
-      const [last] = await listRuns(pool, only);
-      const { runId, state, startedAt, error } = last ?? {};
-      return {
-        ...withCurrentFolder(input),
-        cron,
-        ...(isDeclared && { isDeclared }),
-        lastRun: last ? { runId, state, startedAt, error } : null,
-      };
-    }),
-  );
-  const line = ({ table, source, cron, lastRun, isDeclared }: (typeof shown)[number]): string => {
-    const before = lastRun ? `${lastRun.state} ${lastRun.startedAt?.toISOString()}` : 'no run yet';
-    return [cron.padEnd(14), table, source, before, ...(isDeclared ? ['(consolidations.yml)'] : [])].join(
-      '  ',
-    );
-  };
-  const none = 'No schedules. See lastro consolidate schedule add --help.';
-  await writeOutput(context, json, shown, shown.map(line).join('\n') || none);
-};
-
 /**
  * Removes a table's stored schedule, and returns whether there was one.
  * @throws ExpectedError if only `consolidations.yml` schedules the table
@@ -93,19 +63,4 @@ export const removeSchedule = async (context: CliContext, table: string): Promis
   if (notice && !isRemoved) throw new ExpectedError(notice, 1);
   if (notice) context.stderr.write(`${notice}\n`);
   return isRemoved;
-};
-
-/** `lastro consolidate schedule remove` */
-export const removeScheduleCommand = async (
-  context: CliContext,
-  { table, json }: { table?: string; json?: boolean },
-): Promise<void> => {
-  if (table === undefined) throw new ExpectedError('expected --table namespace.name; see --help', 1);
-  if (!(await removeSchedule(context, table))) throw new ExpectedError(`${table} has no schedule`, 1);
-  await writeOutput(
-    context,
-    json,
-    { table },
-    `Removed the schedule of ${table}. The table and its data are kept.`,
-  );
 };

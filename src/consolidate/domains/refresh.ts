@@ -20,7 +20,6 @@ import {
   refreshInOrder,
   refreshModel,
   registerModel,
-  reviewEarlierBuild,
   TableOwnerError,
 } from '../../lake/lake.ts';
 import { formatWarning } from '../../platform/cli/definition-warnings.ts';
@@ -69,7 +68,6 @@ type FencedRun = DomainRun & Pick<TableRun, 'fence'>;
 const refreshDomain = async (deps: DomainDeps, run: FencedRun, node: DomainNode): Promise<BuiltDomain[]> => {
   const { model } = node;
   await registerModel(deps.pool, model, await checkedSources(deps, node));
-  await reviewEarlierBuild(deps, model);
   const marks = await readStaleness(deps.pool, model);
   if (!marks) return [];
 

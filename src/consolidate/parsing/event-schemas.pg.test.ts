@@ -1,6 +1,7 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { listQuarantine } from '../../../test/consolidate/quarantine.ts';
 import {
   type ConsolidateFixture,
   eachTestConsolidates,
@@ -8,7 +9,6 @@ import {
 } from '../../../test/services/builders/consolidate.ts';
 import { parseDomain } from '../domains/models.ts';
 import { replayQuarantine } from '../replay.ts';
-import { listQuarantine } from '../writing/quarantine.ts';
 import { loadEventSchemas, openEventCheck, schemaProblem } from './event-schemas.ts';
 
 let fixture: ConsolidateFixture;

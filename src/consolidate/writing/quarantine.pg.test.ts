@@ -1,6 +1,7 @@
 // @module-tag slow
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
+import { listQuarantine } from '../../../test/consolidate/quarantine.ts';
 import {
   type ConsolidateFixture,
   eachTestConsolidates,
@@ -12,7 +13,7 @@ import { consolidate } from '../consolidate.ts';
 import { replayQuarantine } from '../replay.ts';
 import { rollbackRun } from '../rollback.ts';
 import { leaseName } from '../runs.ts';
-import { listQuarantine, showQuarantined } from './quarantine.ts';
+import { showQuarantined } from './quarantine.ts';
 
 let database: TestDatabase;
 let fixture: ConsolidateFixture;

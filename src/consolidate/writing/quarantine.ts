@@ -82,19 +82,7 @@ const replaysOf = async (db: Db, table: string, ids: readonly string[]): Promise
   return new Map(found.rows.map(({ quarantine_id, run_id }) => [quarantine_id, run_id]));
 };
 
-/** Lists a table's quarantine entries that have not been replayed, oldest first. */
-export const listQuarantine = async (
-  deps: QuarantineDeps,
-  table: string,
-  filter: QuarantineFilter = {},
-  limit?: number,
-): Promise<Quarantined[]> => {
-  await using session = await openSession(deps.lake);
-  const pieces = await readPieces<Quarantined>(deps, session, table, { filter, columns: fields });
-  return pieces.slice(0, limit);
-};
-
-/** Like `listQuarantine`, but includes each entry's bytes. */
+/** Reads a table's quarantine entries that have not been replayed, oldest first, with their bytes. */
 export const readQuarantine = async (
   deps: QuarantineDeps,
   session: DuckSession,

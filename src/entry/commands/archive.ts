@@ -5,7 +5,7 @@ import { registerAreaHold } from '../../privacy/privacy.ts';
 const loadOrderStore = async () => (await import('../../orders/orders.ts')).orderStore;
 
 /** The orders and reports modules are loaded on first use. */
-const registerArchive = registerWith({
+export const register: RegisterCommands = registerWith({
   orderStore: {
     removeBodies: async (tx, orderKeys) => (await loadOrderStore()).removeBodies(tx, orderKeys),
     restoreBodies: async (tx, bodies) => (await loadOrderStore()).restoreBodies(tx, bodies),
@@ -13,11 +13,3 @@ const registerArchive = registerWith({
   issuedReports: async (db, orders) =>
     (await import('../../reports/reports.ts')).reportsThatMayContain(db, orders),
 });
-
-/** Registers `lastro archive`, with the privacy module's `hold`. */
-export const register: RegisterCommands = (program, context) => {
-  registerArchive(program, context);
-
-  const archive = program.commands.find((command) => command.name() === 'archive');
-  if (archive) registerAreaHold(archive, context);
-};

@@ -74,11 +74,7 @@ it('`lastro schedules` lists and removes a schedule that was added with `lastro 
     kind: 'consolidate',
     name: 'app.events',
   });
-  expect(await json('consolidate', 'schedule', 'list')).toEqual([]);
-  await add();
-  expect(await json('consolidate', 'schedule', 'remove', '--table', 'app.events')).toEqual({
-    table: 'app.events',
-  });
+  expect(await json('schedules', '--kind', 'consolidate')).toEqual([]);
   await expect(lastro('schedules', 'remove', 'consolidate', 'app.events')).rejects.toMatchObject({
     exitCode: 1,
   });

@@ -86,7 +86,7 @@ const remove = async (context: CliContext, kind: Kind, name: string): Promise<bo
   return removeReportSchedule(await context.postgres(), name, runOrigin(context.env).startedBy);
 };
 
-type CronSchedule = Pick<Schedule, 'kind' | 'name' | 'cron' | 'timeZone' | 'details'>;
+type CronSchedule = Pick<Schedule, 'kind' | 'name' | 'cron' | 'timeZone' | 'details' | 'input' | 'isDeclared'>;
 
 /**
  * Reads the job queue's schedules. A schedule's key names the resource that it processes, such as a table. Schedules
@@ -119,14 +119,17 @@ const allSchedules = async (context: CliContext, now: Date): Promise<Schedule[]>
   const db = await context.postgres();
   // Opening the job queue creates its tables in a new database.
   const queued = await withJobs(context, () => queueSchedules(db));
-  const consolidations = await (await loadConsolidations()).scheduledConsolidations(db, context.config());
-  for (const { cron, input } of consolidations)
+  const { scheduledConsolidations, withCurrentFolder } = await loadConsolidations();
+  const consolidations = await scheduledConsolidations(db, context.config());
+  for (const { cron, input, isDeclared } of consolidations)
     queued.push({
       kind: consolidateRun.name,
       name: input.table,
       cron,
       timeZone: 'UTC',
       details: input.source,
+      input: withCurrentFolder(input),
+      isDeclared,
     });
 
   const cadences = (await (await loadPipelineSchedules()).pipelineCadences(context)).map(

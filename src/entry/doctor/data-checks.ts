@@ -41,6 +41,6 @@ export const checkHiddenSchedules = (config: Config): Promise<Finding> =>
 
     return warn(
       `consolidations.yml wins over the stored schedule of ${hidden.join(', ')}`,
-      'That schedule applies again if the entry is removed. To end it, run `lastro consolidate schedule remove --table NAME`.',
+      'That schedule applies again if the entry is removed. To end it, run `lastro schedules remove consolidate NAME`.',
     );
   });

@@ -51,7 +51,6 @@ const argumentsOf: Record<string, string[]> = {
   'ledger refill': ['1'],
   'ledger skip': ['1', '--reason', 'Not at the source'],
   'jobs redrive': ['delivery'],
-  'consolidate schedule remove': ['--table', 'dados.clientes'],
 };
 
 const lineOf = (command: Command): string[] => {

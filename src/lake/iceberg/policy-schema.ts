@@ -51,8 +51,6 @@ export type PolicyEntry = z.output<typeof entrySchema>;
 export type PolicyFile = z.output<typeof policiesSchema>;
 
 export type Policies = PolicyFile & {
-  /** Who may read a table if its definition does not say. */
-  readonly defaultReaders: 'admin' | 'lake';
   /**
    * Lastro's built-in policies, kept beside those read from a custom policy file (`LAKE_POLICIES`). Absent if
    * there is no such file.

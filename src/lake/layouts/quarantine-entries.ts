@@ -50,6 +50,7 @@ export const selectQuarantined = async <Row>(
   const fields: Record<string, string> = {
     runId: 'NULL::VARCHAR',
     column: 'NULL::VARCHAR',
+    faultAt: 'NULL::BIGINT',
     ...kind.fields,
     replayed: isAmong(replayedIds),
     dismissed: isAmong(dismissedIds),

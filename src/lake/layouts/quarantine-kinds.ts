@@ -13,10 +13,10 @@ export type QuarantineKind = {
    * the name pattern.
    */
   readonly requiredColumns: readonly string[];
-  /** A DuckDB expression for each field of an entry. `content` is a BLOB. `runId` and `column` are absent if they are not recorded. */
+  /** A DuckDB expression for each field of an entry. `content` is a BLOB. `runId`, `column` and `faultAt` are absent if they are not recorded. */
   readonly fields: Readonly<
     Record<'id' | 'reason' | 'message' | 'key' | 'position' | 'quarantinedAt' | 'content', string>
-  > & { readonly runId?: string; readonly column?: string };
+  > & { readonly runId?: string; readonly column?: string; readonly faultAt?: string };
   /** Entries that were replayed. Their rows stay in the table, but they are no longer quarantined. */
   readonly replayedIds?: (db: Db, table: string) => Promise<string[]>;
 };
@@ -31,6 +31,7 @@ const consolidateQuarantine: QuarantineKind = {
     message: `'at byte ' || fault_at`,
     key: 'object_key',
     position: 'position',
+    faultAt: 'fault_at',
     runId: 'run_id',
     quarantinedAt: 'quarantined_at',
     content: 'raw',

@@ -183,7 +183,7 @@ export const registerModel = async (pool: Pool, model: State, tables: readonly s
     // The lock waits for in-flight commits that have already looked up dependent models and missed this one.
     await tx.query('LOCK TABLE sql_model_stale IN SHARE ROW EXCLUSIVE MODE');
     await tx.query(
-      `INSERT INTO sql_models (table_name, reads, grouping, needs_review) VALUES ($1, $2, $3, false)
+      `INSERT INTO sql_models (table_name, reads, grouping) VALUES ($1, $2, $3)
        ON CONFLICT (table_name) DO UPDATE SET reads = $2, grouping = $3`,
       values,
     );
@@ -208,11 +208,9 @@ export const recordBuild = async (
        SELECT table_name, group_key FROM sql_model_stale WHERE table_name = $1 AND version = ANY ($2) FOR UPDATE SKIP LOCKED)`,
     [model.table, versions],
   );
-  // A pending review stays pending, because this build may have replaced only some partitions.
   await tx.query(
     `UPDATE sql_models SET hash = $2, built_at = statement_timestamp(), may_have_drifted = false, correction = NULL,
-       baseline = $3,
-       reviewed_build = CASE WHEN reviewed_build IS NOT DISTINCT FROM built_at THEN statement_timestamp() END
+       baseline = $3
      WHERE table_name = $1`,
     [model.table, model.hash, baseline ? JSON.stringify(baseline) : null],
   );
@@ -243,28 +241,3 @@ export const requestRefresh = async (db: Db, table: string): Promise<void> => {
     [table, unlisted],
   );
 };
-
-const awaitsReview = '(needs_review OR reviewed_build IS DISTINCT FROM built_at)';
-
-/** Defined if an earlier release built this model since its last review. Releases up to 0.8.0 predate translation. */
-export const pendingReview = async (
-  db: Db,
-  table: string,
-): Promise<{ predatesTranslation: boolean } | undefined> => {
-  const { rows } = await db.query<{ predatesTranslation: boolean }>(
-    `SELECT needs_review AS "predatesTranslation" FROM sql_models WHERE table_name = $1 AND ${awaitsReview}`,
-    [table],
-  );
-  return rows[0];
-};
-
-/** Ends a model's review. With a `correction`, the model becomes stale, and its next build reports that text. */
-export const recordReview = (pool: Pool, table: string, correction: string | undefined): Promise<void> =>
-  transaction(pool, async (tx) => {
-    if (correction !== undefined) await markModel(tx, table);
-    await tx.query(
-      `UPDATE sql_models SET needs_review = false, reviewed_build = built_at, correction = coalesce($2, correction)
-       WHERE table_name = $1 AND ${awaitsReview}`,
-      [table, correction ?? null],
-    );
-  });

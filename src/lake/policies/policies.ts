@@ -26,7 +26,6 @@ export const readPolicies = async (file: string = ownFile): Promise<Policies> =>
     const policies = policiesSchema.parse(JSON.parse(await readTextFile(file)));
     return {
       ...policies,
-      defaultReaders: 'admin',
       ...(file === ownFile ? {} : { builtIn: await readPolicies() }),
     };
   } catch (error) {
@@ -37,9 +36,9 @@ export const readPolicies = async (file: string = ownFile): Promise<Policies> =>
   }
 };
 
-/** The policies that LAKE_POLICIES and LAKE_DEFAULT_READERS describe. @throws ExpectedError */
+/** The policies that LAKE_POLICIES describes. @throws ExpectedError */
 export const configuredPolicies = async (
-  config: Pick<Config, 'LAKE_POLICIES' | 'LAKE_DEFAULT_READERS'> & Parameters<typeof knownPersonIdKeys>[0],
+  config: Pick<Config, 'LAKE_POLICIES'> & Parameters<typeof knownPersonIdKeys>[0],
   db?: Db,
 ): Promise<Policies> => {
   const policies = await readPolicies(config.LAKE_POLICIES);
@@ -49,7 +48,6 @@ export const configuredPolicies = async (
   const modelSources = new Map(models?.rows.map(({ name, reads }) => [name, reads]));
   return {
     ...policies,
-    defaultReaders: config.LAKE_DEFAULT_READERS,
     modelSources,
     personIdKeys: () => knownPersonIdKeys(config),
   };

@@ -81,7 +81,7 @@ type ReadersDecision = {
 };
 
 const readersOf = (policies: Policies, table: string, properties: TableProperties): ReadersDecision => {
-  const { builtIn = policies, defaultReaders } = policies;
+  const { builtIn = policies } = policies;
   const entries = builtIn === policies ? [] : entriesOf(policies, table);
   const isNamed = entries[0]?.[0] === table;
   const [name, entry] = entries.find(([each]) => each !== table) ?? [];
@@ -96,14 +96,11 @@ const readersOf = (policies: Policies, table: string, properties: TablePropertie
   if (declared !== 'undeclared' && declared !== 'legacy')
     return { readers: declared, why: 'its definition declares them' };
   if (general) return { readers: general, why: `the entry ${name} says so` };
-  if (declared === 'undeclared' && defaultReaders === 'admin')
+  if (declared === 'undeclared')
     return { readers: 'admin', why: 'nothing declares any' };
   return {
     readers: entriesOf(builtIn, table)[0]?.[1].readers ?? 'lake',
-    why:
-      declared === 'legacy'
-        ? 'the default for tables of release 0.2 and other engines'
-        : 'LAKE_DEFAULT_READERS',
+    why: 'the default for tables of release 0.2 and other engines',
     isDefault: true,
   };
 };

@@ -65,28 +65,6 @@ const onFailingCluster = async (
   return { ...(await openTransforms({ deps }, files)), notices, inserts, probe };
 };
 
-it('rebuilds once the models that an earlier release may have computed wrongly on the cluster', async () => {
-  const files = {
-    'antes/decimal.sql': 'SELECT id * 1.15 AS n FROM banco.taxas',
-    'antes/lista.sql': 'SELECT id FROM banco.taxas WHERE id NOT IN (1, 2, NULL)',
-    'antes/nan.sql': 'SELECT count(*) AS n FROM (SELECT taxa AS t FROM banco.taxas) WHERE t > 5',
-    'antes/simples.sql': 'SELECT taxa FROM banco.taxas WHERE id > 1',
-  };
-  await using before = await openTransforms(fixture, files);
-  await before.run();
-  await database.pool.query('UPDATE sql_models SET needs_review = DEFAULT');
-
-  await using after = await onFailingCluster('athena', files);
-  const states = async () => (await after.run()).map(({ state }) => state);
-
-  expect(await states()).toEqual(['unchanged', 'unchanged', 'unchanged', 'current']);
-  expect(await states()).toEqual(['current', 'current', 'current', 'current']);
-  expect(after.notices.filter((text) => text.includes('is rebuilt once'))).toEqual([
-    expect.stringContaining('a decimal literal'),
-    expect.stringContaining('a NULL in an IN list'),
-    expect.stringContaining('NaN'),
-  ]);
-});
 
 it('builds a translated model on DuckDB if the cluster fails, and quotes no value in the notice', async () => {
   const files = {
@@ -230,49 +208,3 @@ it('numbers the first rows of a subquery on DuckDB, and keeps the cluster for so
   });
 });
 
-/** Builds models, and leaves their state as release 0.9.0 does. */
-const buildUnreviewed = async (files: Record<string, string>): Promise<void> => {
-  await using folder = await openTransforms(fixture, files);
-  await folder.run();
-  await database.pool.query('UPDATE sql_models SET reviewed_build = DEFAULT');
-};
-
-const rebuiltIn = (notices: readonly string[]): string[] =>
-  notices.flatMap((text) => /(\w+)\.sql is rebuilt once/.exec(text)?.[1] ?? []);
-
-it.each([
-  { rule: 'rounding', total: '1', rebuilt: ['divisao', 'iof', 'juncao', 'ordem'] },
-  { rule: 'exact', total: '1.25', rebuilt: ['juncao', 'ordem'] },
-])(
-  'rebuilds once what release 0.9.0 could get wrong under the $rule rule',
-  async ({ rule, total, rebuilt }) => {
-    const files = {
-      [`${rule}/divisao.sql`]: 'SELECT (saldo / 3)::DECIMAL(20,8) AS n FROM banco.contas',
-      [`${rule}/iof.sql`]: tax,
-      [`${rule}/juncao.sql`]: 'SELECT count(*) AS n FROM banco.contas LEFT JOIN banco.taxas ON true',
-      [`${rule}/nan.sql`]: 'SELECT id FROM banco.taxas WHERE taxa > 5',
-      [`${rule}/ordem.sql`]: topTwo,
-    };
-    await buildUnreviewed(files);
-
-    await using folder = await onFailingCluster('trino', files);
-    folder.probe.total = total;
-    await folder.run();
-    await folder.run();
-
-    expect(rebuiltIn(folder.notices)).toEqual(rebuilt);
-  },
-);
-
-it('postpones the review of an earlier build while the engine is down', async () => {
-  const files = { 'adiada/iof.sql': tax };
-  await buildUnreviewed(files);
-  await using folder = await onFailingCluster('trino', files);
-
-  folder.probe.isDown = true;
-  expect(await folder.run()).toMatchObject([{ state: 'current' }]);
-
-  folder.probe.isDown = false;
-  await folder.run();
-  expect(rebuiltIn(folder.notices)).toEqual(['iof']);
-});

@@ -18,7 +18,6 @@ import {
 } from '../model-registry/staleness.ts';
 import { completeAwaitedBuilds } from '../privacy/erasure/awaited-builds.ts';
 import { type Build, buildModel, type Comparison } from './build.ts';
-import { reviewEarlierBuild } from './earlier-builds.ts';
 import type { ModelNode } from './graph.ts';
 import { loadSources } from './incremental/sources.ts';
 import { describePartitions, type PartitionReport } from './partitions.ts';
@@ -129,7 +128,6 @@ export const refreshAsRun = async (
   { signal, rebuild, isRedefined, prepare, work, ...record }: ModelRun,
 ): Promise<RefreshOutcome> => {
   const { pool } = deps;
-  await reviewEarlierBuild(deps, model);
   if (!rebuild && !(await readStaleness(pool, model))) return { state: 'current', rows: 0 };
 
   const sources = await sourceTables(deps, model);

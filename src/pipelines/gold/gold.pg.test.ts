@@ -1,6 +1,7 @@
 // @module-tag slow
 
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { parseConfig } from '../../platform/config.ts';
 import { changingTable, record } from '../../../test/services/builders/changing-table.ts';
 import { type PipelineFixture, pipelineFixture } from '../../../test/services/builders/pipelines.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
@@ -130,13 +131,10 @@ it('a new table is restricted to administrators unless its definition names the 
     'silver.propostas_quarentena',
     'gold.resumo',
   ];
-  const readable = (area: string, by = policies) => Array.fromAsync(all, (name) => reads(by, area, name));
+  const readable = (area: string) => Array.fromAsync(all, (name) => reads(policies, area, name));
   const [none, every] = [all.map(() => false), all.map(() => true)];
   expect(await readable('CRD01')).toEqual(none);
-  const { defaultReaders: _, ...ownFile } = policies;
-  expect(await readable('CRD01', ownFile)).toEqual(every);
-  const asBefore = await configuredPolicies({ LAKE_POLICIES: undefined, LAKE_DEFAULT_READERS: 'lake' });
-  expect(await readable('CRD01', asBefore)).toEqual(every);
+  expect(() => parseConfig({ LAKE_DEFAULT_READERS: 'lake' })).toThrow(/LAKE_DEFAULT_READERS.*declare its readers/s);
 
   // Remove the table properties that say who may read a table and which pipeline owns it, to simulate tables
   // created by release 0.2.
@@ -148,9 +146,8 @@ it('a new table is restricted to administrators unless its definition names the 
 
   // Nothing is due in this run.
   await fixture.run(definePipeline({ ...table.pipeline, readers: { areas: ['CRD01'] } }));
-  expect([await readable('CRD01'), await readable('CRD02'), await readable('CRD02', ownFile)]).toEqual([
+  expect([await readable('CRD01'), await readable('CRD02')]).toEqual([
     every,
-    none,
     none,
   ]);
   expect((await reviewPolicies(fixture.lake, policies)).open).toEqual([]);

@@ -17,4 +17,8 @@ export type Schedule = {
   /** Why no run started the last time the schedule was due. Only report schedules record this. */
   readonly error: string | null;
   readonly details: string;
+  /** A consolidation's source and options. */
+  readonly input?: object;
+  /** Whether a consolidation is in `consolidations.yml`, rather than stored. */
+  readonly isDeclared?: boolean;
 };

@@ -16,8 +16,8 @@ export const lakeTopic = {
     },
     LAKE_DEFAULT_READERS: {
       about:
-        'Who reads a new silver or gold table whose definition declares no `readers`: `admin`, or `lake` (every token with `lake:read`, as up to release 0.2).',
-      schema: z.enum(['admin', 'lake']).default('admin'),
+        'Who reads a table whose definition declares no `readers`. Only `admin` is accepted: to open a table, declare its `readers`.',
+      schema: z.enum(['admin'], { error: "expected admin. To open a table, declare its readers; see docs/data/access.md" }).default('admin'),
     },
     LAKE_MEMORY: {
       about:

@@ -31,7 +31,7 @@ export type HoldOptions = {
 type Target = { kind: HoldKind | undefined; subject: string; holds: Hold[] };
 
 /** An id is tried as that of a hold, an area or an order, then as a CPF or CNPJ, and last as a contract number. */
-const findTarget = async (site: Installation, id: string, options: HoldOptions = {}): Promise<Target> => {
+const findTarget = async (site: Installation, id: string, options: HoldOptions): Promise<Target> => {
   const inForce = await readHolds(site.db);
   const byId = inForce.find((hold) => hold.id === id && (options.kind ?? hold.kind) === hold.kind);
   if (byId) {
@@ -259,27 +259,4 @@ export const holdCommand = async (
         write(context.stderr, `warning: its codes in the lake could not be read yet: ${messageOf(error)}\n`),
       );
   });
-};
-
-/** Implements `lastro archive hold`, which prints an area's archive rules and takes an unknown id for an area's. */
-export const areaHoldCommand = async (
-  context: CliContext,
-  id: string,
-  options: HoldOptions,
-): Promise<void> => {
-  const [config, db] = [context.config(), await context.postgres()];
-  const { kind = 'area', holds } = await withOpened(openConfiguredLake({ config, pool: db }), ({ lake }) =>
-    findTarget({ config, db, lake }, id),
-  );
-  // An area may be held before its first order, whatever contract has its id as a number.
-  const isOfOtherKind =
-    kind !== 'area' && (holds.length > 0 || (options.reason !== undefined && kind !== 'contract'));
-  if (isOfOtherKind)
-    throw new ExpectedError(
-      `nothing was changed: this command takes an area's id. For this ${kind}, run \`lastro hold\` with the same arguments`,
-    );
-
-  await (await loadAreaCommands()).holdCommand(context, id, options);
-  const incomplete = options.release ? incompleteText(await erasuresLeftBy(db, id)) : [];
-  await write(context.stderr, incomplete.map((line) => `${line}\n`).join(''));
 };

@@ -66,14 +66,14 @@ export const replayDesk = async (
  * reconciliation. Idempotent.
  */
 export const narrowReaders = async (
-  { config, db, lake }: { config: Config; db: Db; lake: Lake },
+  { db, lake }: { db: Db; lake: Lake },
   except?: string,
 ): Promise<Undone[]> => {
   const { rows } = await db.query<{ since: Date; until: Date }>(
     `SELECT coalesce((SELECT max(created_at) FROM journal_segments), created_at) AS since, behind_since AS until
      FROM recovery_state WHERE behind_since IS NOT NULL`,
   );
-  return rows[0] ? narrowUndoneReaders(lake, rows[0], config.LAKE_DEFAULT_READERS, except) : [];
+  return rows[0] ? narrowUndoneReaders(lake, rows[0], except) : [];
 };
 
 type ProcessParts = GaugeDeps & Pick<DeskReplayDeps, 'jobs' | 'clock'> & Pick<Journal, 'db' | 'store'>;
@@ -99,7 +99,7 @@ export const keepJournal = async (config: Config, parts: ProcessParts): Promise<
       // reconciliation that follows a restore may commit to that table, because it must first recover the
       // table's commits from after the restore point.
       await withOpened(openConfiguredLake({ config, pool: db, clock }), ({ lake }) =>
-        narrowReaders({ config, db, lake }, archivedOrdersTable),
+        narrowReaders({ db, lake }, archivedOrdersTable),
       );
     },
   });

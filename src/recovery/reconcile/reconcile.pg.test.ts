@@ -139,7 +139,7 @@ describe('restore to before an archive run', () => {
       archiveOrders({ ...deps, orderStore, failpoint }, deps.request),
     );
     await expect(run).rejects.toThrow('killed');
-    await site.lastro('archive', 'hold', 'OTHER', '--reason', 'publishes the journal');
+    await site.lastro('hold', 'OTHER', '--kind', 'area', '--reason', 'publishes the journal');
     await restore();
     expect(await restored()).toMatchObject({ archive: { orders: 1, undoneBatches: 1 } });
     expect(await archivedIds()).toEqual(['a1']);
@@ -261,7 +261,7 @@ describe('restore to before an access withdrawal and a legal hold', () => {
     await withdraw('area-CRD01');
     await withdraw('portal', '--document', maria);
     await site.lastro('access', 'restore', reversed.id);
-    await site.lastro('archive', 'hold', 'CRD01', '--reason', 'Processo 1');
+    await site.lastro('hold', 'CRD01', '--kind', 'area', '--reason', 'Processo 1');
     const withdrawals = await site.lastro('access', 'list');
     expect(await objectsNaming(site, [maria])).toEqual([]);
     await restore();
@@ -279,13 +279,13 @@ describe('restore to before an access withdrawal and a legal hold', () => {
     await api.close();
     expect(await site.lastro('access', 'list')).toEqual(withdrawals);
     expect(await expire()).toMatchObject({ orders: 0 });
-    await site.lastro('archive', 'hold', 'CRD01', '--release');
+    await site.lastro('hold', 'CRD01', '--kind', 'area', '--release');
     expect(await expire()).toMatchObject({ orders: 1 });
   });
 
   it('an access withdrawal made with a wrong OBJECT_STORE survives a restore, because the next process with the right store journals it', async () => {
     await open();
-    await site.lastro('archive', 'hold', 'CRD02', '--reason', 'starts the journal');
+    await site.lastro('hold', 'CRD02', '--kind', 'area', '--reason', 'starts the journal');
     const restore = await snapshots.take();
     const { OBJECT_STORE: _, ...forgetful } = site.env;
     const line = ['access', 'withdraw', 'area-CRD01', '--reason', 'leak'];
@@ -331,7 +331,7 @@ describe('restore to before an access withdrawal and a legal hold', () => {
   it('reconciliation does not finish with a damaged journal unless --accept-loss is given', async () => {
     await open();
     const restore = await snapshots.take();
-    await site.lastro('archive', 'hold', 'CRD01', '--reason', 'Processo 1');
+    await site.lastro('hold', 'CRD01', '--kind', 'area', '--reason', 'Processo 1');
     const [segment = ''] = (await storedKeys(site)).filter((key) => key.startsWith('journal/segments/'));
     await site.withLake(({ store }) => store.put(segment, Buffer.alloc(80, 1)));
     await restore();

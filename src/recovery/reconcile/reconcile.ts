@@ -100,7 +100,7 @@ export const reconcile = (
     const finished = writesStore && (acceptLoss || problems.length === 0);
     const droppedTables = finished ? unreadable.map(({ table }) => table) : [];
     await dropFromCatalog(pool, droppedTables);
-    if (writesStore) undone.push(...(await narrowReaders({ config, db: pool, lake })));
+    if (writesStore) undone.push(...(await narrowReaders({ db: pool, lake })));
     const undoneTables = finished ? await releaseAbandonedFiles(pool, lake) : [];
     const tables = {
       readable: checks.length - unreadable.length,

@@ -45,7 +45,7 @@ const expireSnapshots = async (): Promise<void> => {
   });
   site.passDays(6);
   await maintain(site);
-  await site.lastro('archive', 'hold', 'OTHER', '--reason', 'publishes the journal');
+  await site.lastro('hold', 'OTHER', '--kind', 'area', '--reason', 'publishes the journal');
 };
 
 const reconciliation = ['database', 'restored', '--reason', 'test'];

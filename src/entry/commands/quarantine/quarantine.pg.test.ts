@@ -102,6 +102,7 @@ it('counts and lists the entries of consolidation, load, stream and pipeline qua
     message: '',
     key: 'p0',
     position: '1152921504606846977',
+    faultAt: null,
     runId: null,
     quarantinedAt: '1970-01-01T00:00:01.000Z',
   });
@@ -123,29 +124,14 @@ it('filters entries, and rejects an unknown table or an inapplicable filter', as
   await expect(json('list', '--table', 'silver.rates', '--run', 'x')).rejects.toThrow('no run id');
 });
 
-it("`lastro quarantine` lists and shows a consolidated table's entries in the output format of release 0.1.0", async () => {
+it("lists a consolidated table's entries in the common format, with the invalid byte", async () => {
   const [entry] = await json('--table', 'app.events');
-  expect(entry).toMatchObject({ objectKey: 'a.json', position: 1, reason: 'duplicate_key', rawCut: false });
-  const { stdout, stderr } = await lastro('quarantine', 'show', entry.id, '--table', 'app.events');
-  expect([stdout.trim(), JSON.parse(stderr)]).toEqual(['{"a":1,"a":2}', entry]);
-  expect(await json('list', '--table', 'app.events', '--kind', 'consolidate')).toMatchObject([
-    { id: entry.id, key: 'a.json' },
-  ]);
-});
+  expect(entry).toMatchObject({ key: 'a.json', position: '1', reason: 'duplicate_key' });
+  expect(entry.message).toBe(`at byte ${entry.faultAt}`);
+  expect(await json('list', '--kind', 'consolidate')).toEqual([entry]);
 
-it.each([
-  ['consolidate', '{"a":1,"a":2}'],
-  ['pipeline', '{"id":2,"rate":50}'],
-  ['stream', '\xff\x00'],
-  ['load', '["2","x\\u001b[2J"]'],
-])('shows the original content of a quarantine entry of the kind %s', async (kind, content) => {
-  const [entry] = await json('list', '--kind', kind);
-  const { contentBase64, ...metadata } = await json('show', entry.id, '--table', entry.table);
-  expect(metadata).toEqual(entry);
-  expect(atob(contentBase64).trim().toLowerCase()).toBe(content.toLowerCase());
-  if (kind === 'pipeline')
-    expect((await lastro('quarantine', 'show', entry.id, '--table', entry.table)).stdout).toBe(content);
-  await expect(json('show', 'q_0', '--table', entry.table)).rejects.toThrow('q_0 not found');
+  const { stdout, stderr } = await lastro('quarantine', 'show', entry.id, '--table', 'app.events');
+  expect([stdout.trim(), JSON.parse(stderr)]).toMatchObject(['{"a":1,"a":2}', { faultAt: entry.faultAt }]);
 });
 
 it('replays quarantined entries of consolidations and pipelines, and explains what to do for streams and loads', async () => {

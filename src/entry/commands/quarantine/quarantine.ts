@@ -87,7 +87,7 @@ export const register: RegisterCommands = (program, context) => {
     .description('list quarantined entries, oldest first')
     .option(
       '--limit <count>',
-      'max number of entries (default: 1,000; all if --table is a consolidated table)',
+      'max number of entries (default: 1,000)',
       integerOption(),
     )
     .option('--dismissed', 'list the dismissed entries instead, with their notes')
@@ -171,14 +171,7 @@ const list = async (context: CliContext, options: ListOptions): Promise<void> =>
   const found = await find(quarantines, options);
 
   const [first] = found;
-  if (table !== undefined && first) {
-    // Keep the output of release 0.1.0 for consolidated tables. It has more fields than the format shared by
-    // all quarantine kinds.
-    if (first.kind.name === 'consolidate' && options.kind === undefined && !dismissed) {
-      return (await loadConsolidateQuarantine()).listCommand(context, { ...options, table });
-    }
-    checkRunFilter(first, options);
-  }
+  if (table !== undefined && first) checkRunFilter(first, options);
 
   let all: (QuarantineEntry & { readonly note?: string })[] = [];
   for (const each of found) {

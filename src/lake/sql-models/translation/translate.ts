@@ -72,7 +72,7 @@ const translateQuery = async (outer: Scope, node: Query, isNumbered = false): Pr
   return { sql: definitions.length > 0 ? `(WITH ${definitions.join(',\n')}\n${sql})` : sql, fields };
 };
 
-export type TranslationOptions = Pick<Context, 'decimalRule' | 'onRounding'> & {
+export type TranslationOptions = Pick<Context, 'decimalRule'> & {
   readonly connection: DuckDBConnection;
   readonly findTable: FindTable;
   readonly zone?: string | undefined;
@@ -105,7 +105,7 @@ const narrowed = ({ tree, tables }: Statement, name: string, { sql, fields }: Re
  * @throws QueryError if the query cannot be parsed
  */
 export const translate = async (sql: string, options: TranslationOptions): Promise<Relation> => {
-  const { connection, findTable, zone = 'UTC', use = () => {}, read, decimalRule, onRounding } = options;
+  const { connection, findTable, zone = 'UTC', use = () => {}, read, decimalRule } = options;
   const hazards = await findHazards(sql, options);
   if (hazards.has('order')) return refuse(hazardNames.order);
   if (hazards.has('top') && !options.allowsTop) return refuse(hazardNames.top);
@@ -131,7 +131,6 @@ export const translate = async (sql: string, options: TranslationOptions): Promi
       zone,
       use,
       decimalRule,
-      onRounding,
       probe,
       newName,
       ctes: new Map(),

@@ -17,8 +17,6 @@ export type DecimalRule = 'exact' | 'rounding';
 export type Context = {
   readonly zone: string;
   readonly decimalRule: DecimalRule;
-  /** Called for each operation that is printed differently because the engine would round it. */
-  readonly onRounding?: (() => void) | undefined;
   /** Declares that the query needs a construct. @throws Untranslatable if the engine must not receive it */
   readonly use: (construct: Construct) => void;
 };

@@ -61,7 +61,6 @@ export const exactArithmetic = (context: Context, a: Value, operator: string, b:
     context.decimalRule === 'exact' || !isRounded(widthOf(a.type), operator, widthOf(b.type));
   if (keepsScale) return `${a.sql} ${operator} ${b.sql}`;
 
-  context.onRounding?.();
   if (operator === '*') return narrowedProduct(a, b);
 
   const common = `DECIMAL(${maxDigits},${Math.max(scale(a.type), scale(b.type))})`;
@@ -76,6 +75,5 @@ export const fromUnits = (context: Context, units: Value, type: string): string 
   if (keepsScale) return as(`${units.sql} * ${lastPlace(places)}`, type);
 
   // Narrowing would leave a DECIMAL(38,18) only two whole digits, so the point is moved in text.
-  context.onRounding?.();
   return as(`${as(units.sql, 'VARCHAR')} || 'E-${places}'`, type);
 };
