@@ -1998,9 +1998,7 @@ CREATE TABLE sql_models (
   hash text,
   built_at timestamp with time zone,
   may_have_drifted boolean NOT NULL DEFAULT false,
-  needs_review boolean NOT NULL DEFAULT true,
   correction text,
-  reviewed_build timestamp with time zone,
   baseline jsonb,
   PRIMARY KEY (table_name)
 );

@@ -3,10 +3,11 @@
 import { randomUUID } from 'node:crypto';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { runCommand } from '../../test/services/builders/command-line.ts';
 import { type TestDatabase, testDatabase } from '../../test/services/servers/postgres.ts';
+import { register as registerSchedules } from '../entry/commands/schedules.ts';
 import { parseConfig } from '../platform/config.ts';
 import { openRunLastro } from '../platform/jobs/child-process.ts';
 import type { Jobs } from '../platform/jobs/jobs.ts';
@@ -17,7 +18,6 @@ import { workOnRuns } from '../platform/jobs/work.ts';
 import { acquireLease, releaseLease } from '../platform/ledger/leases.ts';
 import { silentLog } from '../platform/log.ts';
 import { transaction } from '../platform/postgres/pool.ts';
-import { register as registerSchedules } from '../entry/commands/schedules.ts';
 import { register } from './cli.ts';
 import { consolidateQueues, consolidateRun } from './jobs.ts';
 import { leaseName } from './runs.ts';
@@ -53,7 +53,10 @@ describe('consolidation schedules', () => {
     await lastro('add', inbox(), '--table', 'kconnect.events', '--cron', '*/10 * * * *', '--batch-mb', '5');
     const source = `file://${inbox()}`;
     const listed = async () =>
-      JSON.parse(await schedules('--kind', 'consolidate', '--json')).map(({ cron, input }) => ({ cron, ...input }));
+      JSON.parse(await schedules('--kind', 'consolidate', '--json')).map(({ cron, input }) => ({
+        cron,
+        ...input,
+      }));
     const events = { source, table: 'kconnect.events', cron: '*/10 * * * *', batchMb: 5 };
     expect(await listed()).toEqual([events, { source, table: 'kconnect.other', cron: '0 2 * * *' }]);
     await schedules('remove', 'consolidate', 'kconnect.other');

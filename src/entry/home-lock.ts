@@ -6,11 +6,8 @@ import pg from 'pg';
 /** The record that a running `lastro up` writes to `<home>/up.json`. */
 export type UpRecord = {
   readonly pid: number;
-  /**
-   * The value of `processName()`, which tells this process from a later one with the same PID. Absent in
-   * records written by earlier releases.
-   */
-  readonly process?: string;
+  /** The value of `processName()`, which tells this process from a later one with the same PID. */
+  readonly process: string;
   readonly api: string;
   readonly sandbox: string | null;
   readonly startedAt: string;

@@ -113,11 +113,7 @@ const restoredMetadata = async ({ store }: Lake, { metadata }: Table, at: Date):
  * the object store, so this needs no journal entry.
  * @param except a table to leave as it is
  */
-export const narrowUndoneReaders = async (
-  lake: Lake,
-  period: Period,
-  except?: string,
-): Promise<Undone[]> => {
+export const narrowUndoneReaders = async (lake: Lake, period: Period, except?: string): Promise<Undone[]> => {
   const readersOf = ({ properties }: TableMetadata): Readers => {
     const declared = declaredReaders(properties);
     return declared === 'legacy' ? 'lake' : declared === 'undeclared' ? 'admin' : declared;

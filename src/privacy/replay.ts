@@ -56,7 +56,7 @@ const entryShape = z.object({
 
 type Entry = z.output<typeof entryShape>;
 
-/** An entry without `heldKeys` is from release 0.5.0 or earlier, in which every hold was broad. */
+/** An entry with `isHeld` and without `heldKeys` is from release 0.5.0 or earlier, in which every hold was broad. */
 const parseEntry = (body: Record<string, unknown>): Entry => {
   const entry = entryShape.parse(body);
   const wasBroad = body['isHeld'] === true && !('heldKeys' in body);
@@ -74,9 +74,7 @@ export const openErasureJournal = async (
   const subject = (await subjectHasher(journal))(cpf);
 
   return async (entry) => {
-    // Release 0.5.0 reads `isHeld`, and then keeps every mandate.
-    const isHeld = entry.personHold !== undefined || Boolean(entry.heldAreas?.length);
-    await addJournalEntry(journal.db, entryKind, { subject, isHeld, ...entry });
+    await addJournalEntry(journal.db, entryKind, { subject, ...entry });
     await publishJournal(journal);
   };
 };

@@ -40,7 +40,6 @@ export const dueTransforms = async (deps: GraphDeps, { ignoresPauses = false } =
   const due: string[] = [];
 
   for (const node of (await transformGraph(deps)).filter(isFile)) {
-
     const { state } = await stateOf(deps, node);
     if (state === 'current' || state === 'waiting') continue;
 

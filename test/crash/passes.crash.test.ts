@@ -3,26 +3,21 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { expect, it, onTestFinished } from 'vitest';
-import { consolidateRun } from '../../src/consolidate/jobs.ts';
-import { openJobs } from '../../src/platform/jobs/open-jobs.ts';
-import { enqueueRun } from '../../src/platform/jobs/run-kinds.ts';
-import { silentLog } from '../../src/platform/log.ts';
-import { transaction } from '../../src/platform/postgres/pool.ts';
 import {
   type Definitions,
   expectedSums,
   firstDefinitions,
   openSalesLake,
 } from '../services/builders/sales-lake.ts';
-import { checkout, hasRelease, installRelease } from '../upgrade/releases.ts';
+import { checkout } from '../upgrade/releases.ts';
 import { expireLeases, random } from './dying.ts';
 
 const patience = { timeout: 1_200_000, interval: 200 };
 
 /** Starts a data worker in a process group of its own, so that `kill` reaches its commands too. */
-const startWorker = (env: NodeJS.ProcessEnv, flags: string[], release = checkout) => {
+const startWorker = (env: NodeJS.ProcessEnv, flags: string[]) => {
   const { PATH, NODE_COMPILE_CACHE } = process.env;
-  const args = [join(release, 'src/entry/lastro.ts'), 'worker', '--role', 'data', ...flags];
+  const args = [join(checkout, 'src/entry/lastro.ts'), 'worker', '--role', 'data', ...flags];
   const child = spawn(process.execPath, args, { env: { PATH, NODE_COMPILE_CACHE, ...env }, detached: true });
 
   const isRunning = (): boolean => child.exitCode === null && child.signalCode === null;
@@ -101,41 +96,3 @@ it(
     }
   },
 );
-
-it('a worker of 0.9.0 and one of this release neither lose nor double a run', patience, async ({ skip }) => {
-  if (!hasRelease('0.9.0')) skip('needs the git history');
-  // The suite's own temporary folder is new each time.
-  const release = installRelease('0.9.0', '/tmp');
-  await using lake = await openSalesLake();
-  await lake.define(firstDefinitions);
-
-  // Release 0.9.0 has no consolidations.yml, but it may take the jobs that the other worker queues for it.
-  const { LASTRO_CONFIG, ...shared } = lake.env;
-  const env = { ...shared, LASTRO_PIPELINES: join(LASTRO_CONFIG, 'pipelines'), LASTRO_WORKER_PORT: '0' };
-  const source = join(lake.folder, 'inbox');
-  await lake.put('declared.yml', 'raw.declared: { source: inbox, cron: "0 0 29 2 *" }');
-  const workers = [
-    startWorker({ ...env, LASTRO_CONSOLIDATIONS: join(lake.folder, 'declared.yml') }, []),
-    startWorker(env, [], release),
-  ];
-
-  const runs = async (): Promise<string[]> => {
-    const sql = `SELECT concat_ws(' ', subject, state, error) AS run FROM runs WHERE subject ~ '^(raw|vendas|total)'`;
-    return (await lake.pool.query(sql)).rows.map(({ run }) => run).sort();
-  };
-  const polled = ['raw.declared done', 'total done', 'vendas done'];
-  await expect.poll(runs, patience).toEqual(expect.arrayContaining(polled));
-
-  const tables = ['raw.a', 'raw.b', 'raw.c', 'raw.d'];
-  const jobs = await openJobs({ url: env.DATABASE_URL, queues: [], works: false, log: silentLog() });
-  for (const table of tables)
-    await transaction(lake.pool, (tx) => enqueueRun(jobs, tx, consolidateRun, { source, table }));
-  await jobs.close();
-
-  const open = `SELECT FROM pgboss.job WHERE state <= 'active' AND data ? 'input'`;
-  await expect.poll(async () => (await lake.pool.query(open)).rowCount, patience).toBe(0);
-  for (const worker of workers) worker.kill();
-
-  expect(await runs()).toEqual([...polled, ...tables.map((table) => `${table} done`)].sort());
-  for (const { ended } of workers) expect((await ended).output).toContain('run done');
-});

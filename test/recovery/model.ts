@@ -191,7 +191,13 @@ export const steps: Record<string, readonly [number, Step]> = {
     async ({ site }, model, draw) => {
       const area = pick(areas, draw);
       const isHeld = model.holds.delete(area);
-      await site.lastro('hold', area, '--kind', 'area', ...(isHeld ? ['--release'] : ['--reason', 'Processo 1']));
+      await site.lastro(
+        'hold',
+        area,
+        '--kind',
+        'area',
+        ...(isHeld ? ['--release'] : ['--reason', 'Processo 1']),
+      );
       if (!isHeld) model.holds.add(area);
     },
   ],

@@ -24,8 +24,6 @@ const archive = (...args: string[]): Promise<CommandRun> =>
     env: { LASTRO_HOME: folder },
   });
 
-
-
 it('warns of an age for an unknown area', async () => {
   const { stderr } = await archive('area', 'PORD2', '--older-than', '12mo');
 
@@ -39,4 +37,3 @@ it('refuses a retention period for a customer instead of an area', async () => {
   );
   expect(JSON.parse((await archive('area', '43464097000104', '--json')).stdout)).toEqual([]);
 });
-

@@ -341,7 +341,8 @@ export const areaCommand = (
 ): Promise<void> =>
   withArchive(context, async ({ pool, lake, clock, journal }) => {
     const change = areaChange(options);
-    const commandFor = (id: string): string => `lastro archive area ${id} --retention-months ${change.retentionMonths}`;
+    const commandFor = (id: string): string =>
+      `lastro archive area ${id} --retention-months ${change.retentionMonths}`;
     // Removing a period is never checked, so that a mistake can be undone.
     const warning =
       areaId !== undefined &&

@@ -31,7 +31,7 @@ export const markKeptCopies = (
     return ground || holds.length > 0 ? { ...copy, kept: { until, holds } } : copy;
   });
 
-/** What a batch records of its table's key. It has a `version` only if release 0.5.0 would misread it. */
+/** What a batch records of its table's key. It has a `version` only if the items have keys of their own. */
 export const recordedKey = (mapping: TableKey): string => {
   const { version, key, sortKey, orderId } = mapping;
   return JSON.stringify(usesItemKeys(mapping) ? { version, key, sortKey, orderId } : { key, sortKey });
@@ -39,7 +39,7 @@ export const recordedKey = (mapping: TableKey): string => {
 
 /**
  * Records a mapped table's key with its batches, so that an erasure can read the table without the mapping file.
- * Returning to an earlier mapping does not hide from the rollback guard that items were archived by their own keys.
+ * Returning to an earlier mapping does not hide that items were archived by their own keys.
  */
 export const recordTableKey = async (db: Db, table: string, mapping: TableKey): Promise<void> => {
   await db.query(

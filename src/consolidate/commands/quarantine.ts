@@ -6,12 +6,7 @@ import { plainCount } from '../../shared/wording/counted.ts';
 import { type CommandDeps, withDeps } from '../dependencies.ts';
 import { entryHadSchema } from '../edits.ts';
 import { replayQuarantine } from '../replay.ts';
-import {
-  listQuarantine,
-  type Quarantined,
-  type QuarantineFilter,
-  showQuarantined,
-} from '../writing/quarantine.ts';
+import { type QuarantineFilter, showQuarantined } from '../writing/quarantine.ts';
 import { declaredOptions } from './consolidate.ts';
 
 export type QuarantineOptions = QuarantineFilter & {

@@ -1,5 +1,5 @@
 // A schedule outlives the workspace that added it. If its domains are in the configuration folder, the stored path
-// marks where that folder ends, as in `/srv/config/./files/domains`. Releases up to 0.8.0 read it as a plain path.
+// marks where that folder ends, as in `/srv/config/./files/domains`.
 
 import { existsSync } from 'node:fs';
 import { join, resolve, sep } from 'node:path';

@@ -82,7 +82,7 @@ const readSchema = async (file: string): Promise<EventSchema> => {
       ? { ...read, problem }
       : read;
   } catch (error) {
-    // Releases up to 0.10.0 accept such a file without opening it, so it must not stop a run.
+    // The file itself is a valid schema, which accepts everything, so it gets a warning and stops no run.
     if (isValidAsWritten && file.endsWith(subjectSuffix + schemaSuffix)) {
       return {
         schema: {},

@@ -1,6 +1,5 @@
 import { registerWith } from '../../archive/cli.ts';
 import type { RegisterCommands } from '../../platform/cli/context.ts';
-import { registerAreaHold } from '../../privacy/privacy.ts';
 
 const loadOrderStore = async () => (await import('../../orders/orders.ts')).orderStore;
 

@@ -86,7 +86,10 @@ const remove = async (context: CliContext, kind: Kind, name: string): Promise<bo
   return removeReportSchedule(await context.postgres(), name, runOrigin(context.env).startedBy);
 };
 
-type CronSchedule = Pick<Schedule, 'kind' | 'name' | 'cron' | 'timeZone' | 'details' | 'input' | 'isDeclared'>;
+type CronSchedule = Pick<
+  Schedule,
+  'kind' | 'name' | 'cron' | 'timeZone' | 'details' | 'input' | 'isDeclared'
+>;
 
 /**
  * Reads the job queue's schedules. A schedule's key names the resource that it processes, such as a table. Schedules

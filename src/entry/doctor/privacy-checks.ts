@@ -15,7 +15,7 @@ export const checkHolds = (config: Config): Promise<Finding> =>
 
     return warn(
       `the legal hold on ${areas.join(', ')} may date from release 0.5.0 or earlier, so it also keeps ${broadHoldScope}`,
-      `Hold the companies and people whose data the lawsuit needs, then run \`lastro hold ${areas[0]} --narrow\`. Until then, do not run release 0.6.0, which keeps less.`,
+      `Hold the companies and people whose data the lawsuit needs, then run \`lastro hold ${areas[0]} --narrow\`.`,
     );
   });
 

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type CliContext, type RegisterCommands, writeOutput } from '../../platform/cli/context.ts';
 import { effect } from '../../platform/cli/effects.ts';
 import { jsonOption } from '../../platform/cli/json-option.ts';
-import { isProcessRunning, processExists } from '../../platform/cli/temp-dir.ts';
+import { isProcessRunning } from '../../platform/cli/temp-dir.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { findEmbeddedPostgres, startEmbeddedPostgres } from '../../platform/postgres/embedded.ts';
 import { hasEmbeddedDatabase } from '../../recovery/recovery.ts';
@@ -21,7 +21,7 @@ const stopUp = async ({ pid, process: name }: UpRecord, signal: AbortSignal): Pr
     throw new ExpectedError(`cannot stop lastro up (process ${pid}): ${messageOf(error)}`, 1);
   }
   const deadline = performance.now() + patienceMs;
-  while (name === undefined ? processExists(pid) : isProcessRunning(name)) {
+  while (isProcessRunning(name)) {
     if (performance.now() > deadline)
       throw new ExpectedError(
         `lastro up (process ${pid}) is still shutting down. Run \`lastro down\` again to stop it at once.`,

@@ -1,11 +1,10 @@
-import { isProcessRunning, processExists } from '../../platform/cli/temp-dir.ts';
+import { isProcessRunning } from '../../platform/cli/temp-dir.ts';
 import type { Config } from '../../platform/config.ts';
 import { findEmbeddedPostgres } from '../../platform/postgres/embedded.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { receiverName } from '../../platform/postgres/wal-copy.ts';
 import { openInspectionPool } from '../../recovery/recovery.ts';
 import { readUpRecord, type UpRecord } from '../home-lock.ts';
-import { servesPort } from '../ports.ts';
 
 /**
  * Returns the `lastro up` process that is running for a LASTRO_HOME. A stale `up.json` from a killed process
@@ -13,12 +12,7 @@ import { servesPort } from '../ports.ts';
  */
 export const findUp = async (home: string): Promise<UpRecord | undefined> => {
   const record = await readUpRecord(home);
-  if (record === undefined) return undefined;
-  const isRunning =
-    record.process === undefined
-      ? processExists(record.pid) && (await servesPort(record, Number(new URL(record.api).port)))
-      : isProcessRunning(record.process);
-  return isRunning ? record : undefined;
+  return record?.process && isProcessRunning(record.process) ? record : undefined;
 };
 
 /**

@@ -14,7 +14,6 @@ export type ChangedGroups = Readonly<Record<string, readonly string[]>>;
 
 /**
  * The mark that leaves it to the refresh to find the stale partitions (see `isTracked`). It holds no value of any row.
- * Earlier releases take it for the whole table, and never write it, so their commits make a model compute all.
  */
 const unlisted = '[]';
 

@@ -96,8 +96,7 @@ const readersOf = (policies: Policies, table: string, properties: TablePropertie
   if (declared !== 'undeclared' && declared !== 'legacy')
     return { readers: declared, why: 'its definition declares them' };
   if (general) return { readers: general, why: `the entry ${name} says so` };
-  if (declared === 'undeclared')
-    return { readers: 'admin', why: 'nothing declares any' };
+  if (declared === 'undeclared') return { readers: 'admin', why: 'nothing declares any' };
   return {
     readers: entriesOf(builtIn, table)[0]?.[1].readers ?? 'lake',
     why: 'the default for tables of release 0.2 and other engines',

@@ -65,7 +65,6 @@ const onFailingCluster = async (
   return { ...(await openTransforms({ deps }, files)), notices, inserts, probe };
 };
 
-
 it('builds a translated model on DuckDB if the cluster fails, and quotes no value in the notice', async () => {
   const files = {
     'falha/media.sql': 'SELECT avg(id)::INT AS n FROM banco.taxas\n-- alert: um\nSELECT n FROM result',
@@ -207,4 +206,3 @@ it('numbers the first rows of a subquery on DuckDB, and keeps the cluster for so
     ways: [{ way: 'duckdb' }, { way: 'translated', after: ['cache-limit'] }],
   });
 });
-

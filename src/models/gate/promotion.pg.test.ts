@@ -129,7 +129,9 @@ describe('the variables of a version', () => {
     );
 
     // Earlier releases stored only the text.
-    await desk.db.query("UPDATE model_roles SET overruled_details = NULL WHERE model = 'duas'");
+    await desk.db.query(
+      `UPDATE model_roles SET overruled = '["sexo looks like a protected attribute"]', overruled_details = NULL WHERE model = 'duas'`,
+    );
     expect((await desk.model('show', 'duas')).history[0].overruled[0]).toMatch(/^sexo looks like/);
   });
 

@@ -112,7 +112,7 @@ type FitOptions = {
 
 /**
  * Divides the months. Algorithm 6 differs from 5 in nothing else, so a version that gets the same periods from both
- * records 5: its hash stays, and release 0.9.0 reproduces it.
+ * records 5, and its hash stays.
  */
 const choosePeriods = async (
   deps: PeopleDeps,

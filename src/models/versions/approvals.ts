@@ -1,7 +1,7 @@
 import { isSamePerson } from '../../platform/http/same-person.ts';
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
 import type { ModelDeclaration } from '../definition/declaration.ts';
-import { type Objection, objectionText, overruledColumns, overruledSql } from './objection-wording.ts';
+import { type Objection, objectionText, overruledSql } from './objection-wording.ts';
 
 /** A promotion or cut-off change, with its effects: the resulting cut-off and any overruled objections. */
 export type ModelChange = {
@@ -106,9 +106,9 @@ export const approveChange = async (
   // own second approver.
   const by = same?.requestedBy ?? requestedBy;
   await tx.query(
-    `INSERT INTO model_change_requests (model, change, value, cut_off, probability, overruled, overruled_details, requested_by, requested_at, reason)
-     VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, $10)`,
-    [model, change, value, cutOff, maxProbability, ...overruledColumns(overruled), by, requestedAt, reason],
+    `INSERT INTO model_change_requests (model, change, value, cut_off, probability, overruled_details, requested_by, requested_at, reason)
+     VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9)`,
+    [model, change, value, cutOff, maxProbability, JSON.stringify(overruled), by, requestedAt, reason],
   );
   return undefined;
 };

@@ -182,12 +182,6 @@ export const objectionId = (objection: Objection): string =>
 export const objectionLine = (objection: Objection): string =>
   `${objectionText(objection)} [${objectionId(objection)}]`;
 
-/** The values of the columns `overruled` and `overruled_details`. Earlier releases read and write only the first. */
-export const overruledColumns = (overruled: readonly Objection[]): string[] => [
-  JSON.stringify(overruled.map(objectionText)),
-  JSON.stringify(overruled),
-];
-
-/** Reads those two columns as a list of objections. */
+/** Reads a row's overruled objections. Earlier releases stored only their texts, in `overruled`. */
 export const overruledSql = `coalesce(overruled_details,
   (SELECT jsonb_agg(jsonb_build_object('code', 'recorded', 'text', value)) FROM jsonb_array_elements(overruled)), '[]') AS overruled`;

@@ -5,13 +5,7 @@ import { recordAudit } from '../../platform/security/audit.ts';
 import { notifyArea } from '../events.ts';
 import { dropChangeRequests } from './approvals.ts';
 import { loadWithCutOff, storeCutOff } from './cut-off.ts';
-import {
-  type Objection,
-  objectionId,
-  objectionText,
-  overruledColumns,
-  overruledSql,
-} from './objection-wording.ts';
+import { type Objection, objectionId, objectionText, overruledSql } from './objection-wording.ts';
 import type { Version } from './versions.ts';
 
 export type Role = 'champion' | 'challenger';
@@ -84,9 +78,9 @@ const replaceHolder = async (
   );
   if (number === undefined) return;
   await tx.query(
-    `INSERT INTO model_roles (model, role, number, during, given_by, reason, overruled, overruled_details)
-     VALUES ($1, $2, $3, tstzrange($4, NULL), $5, $6, $7, $8)`,
-    [model, role, number, now, by, reason, ...overruledColumns(overruled)],
+    `INSERT INTO model_roles (model, role, number, during, given_by, reason, overruled_details)
+     VALUES ($1, $2, $3, tstzrange($4, NULL), $5, $6, $7)`,
+    [model, role, number, now, by, reason, JSON.stringify(overruled)],
   );
 };
 

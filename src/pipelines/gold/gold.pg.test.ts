@@ -1,7 +1,6 @@
 // @module-tag slow
 
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { parseConfig } from '../../platform/config.ts';
 import { changingTable, record } from '../../../test/services/builders/changing-table.ts';
 import { type PipelineFixture, pipelineFixture } from '../../../test/services/builders/pipelines.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
@@ -19,8 +18,8 @@ import {
   staleModels,
   writeDataFiles,
 } from '../../lake/lake.ts';
-import { configuredPolicies } from '../../lake/policies/policies.ts';
 import { reviewPolicies } from '../../lake/policy-review.ts';
+import { parseConfig } from '../../platform/config.ts';
 import { openDuckDb } from '../../platform/duckdb/session.ts';
 import { definePipeline } from '../definition/define.ts';
 import { dueGold } from '../due-runs.ts';
@@ -134,7 +133,9 @@ it('a new table is restricted to administrators unless its definition names the 
   const readable = (area: string) => Array.fromAsync(all, (name) => reads(policies, area, name));
   const [none, every] = [all.map(() => false), all.map(() => true)];
   expect(await readable('CRD01')).toEqual(none);
-  expect(() => parseConfig({ LAKE_DEFAULT_READERS: 'lake' })).toThrow(/LAKE_DEFAULT_READERS.*declare its readers/s);
+  expect(() => parseConfig({ LAKE_DEFAULT_READERS: 'lake' })).toThrow(
+    /LAKE_DEFAULT_READERS.*declare its readers/s,
+  );
 
   // Remove the table properties that say who may read a table and which pipeline owns it, to simulate tables
   // created by release 0.2.
@@ -146,10 +147,7 @@ it('a new table is restricted to administrators unless its definition names the 
 
   // Nothing is due in this run.
   await fixture.run(definePipeline({ ...table.pipeline, readers: { areas: ['CRD01'] } }));
-  expect([await readable('CRD01'), await readable('CRD02')]).toEqual([
-    every,
-    none,
-  ]);
+  expect([await readable('CRD01'), await readable('CRD02')]).toEqual([every, none]);
   expect((await reviewPolicies(fixture.lake, policies)).open).toEqual([]);
   await fixture.run(table.pipeline);
   expect(await readable('CRD01')).toEqual(none);

@@ -43,8 +43,8 @@ export type ReadingSummary = {
   readonly extras: readonly { readonly column: string; readonly field?: string }[];
   /** Declared columns whose field no record has. */
   readonly missing: readonly string[];
-  /** For each declared column, the number of records that lack its field. Workers of release 0.7.0 do not report it. */
-  readonly absences?: Readonly<Record<string, number>>;
+  /** For each declared column, the number of records that lack its field. */
+  readonly absences: Readonly<Record<string, number>>;
   /**
    * The largest number of undeclared fields dropped from any one record because the limit on new silver
    * columns was reached.

@@ -16,7 +16,7 @@ export const recordCompleted = async (
   );
 };
 
-/** When the latest complete, scheduled run began. The runs count too, since workers of 0.9.0 record nothing else. */
+/** When the latest complete, scheduled run began. The runs count too, since release 0.9.0 recorded nothing else. */
 export const lastCompleted = async (
   db: Db,
   { kind, subject, version }: Subject,

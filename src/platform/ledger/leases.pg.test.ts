@@ -192,7 +192,7 @@ describe('assertFence', () => {
     expect((await rival)?.acquired).toBe(false);
   });
 
-  it('blocks a takeover by plain UPDATE, as earlier releases do it, until the transaction that checked the fencing token ends', async () => {
+  it('blocks a takeover by plain UPDATE until the transaction that checked the fencing token ends', async () => {
     const fence = await take(newName());
     await transaction(database.pool, async (tx) => {
       await assertFence(tx, fence);

@@ -17,7 +17,11 @@ export const lakeTopic = {
     LAKE_DEFAULT_READERS: {
       about:
         'Who reads a table whose definition declares no `readers`. Only `admin` is accepted: to open a table, declare its `readers`.',
-      schema: z.enum(['admin'], { error: "expected admin. To open a table, declare its readers; see docs/data/access.md" }).default('admin'),
+      schema: z
+        .enum(['admin'], {
+          error: 'expected admin. To open a table, declare its readers; see docs/data/access.md',
+        })
+        .default('admin'),
     },
     LAKE_MEMORY: {
       about:

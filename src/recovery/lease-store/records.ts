@@ -7,8 +7,7 @@ import type { LeaseTiming } from './timing.ts';
 // survives the loss of the active or the standby region.
 
 /**
- * Do not add fields: during an upgrade, earlier releases read the same lease records, and they reject unknown
- * fields.
+ * Do not add fields: the records outlast a rollback, and the restored release rejects unknown fields.
  */
 const holderSchema = z.strictObject({
   /** The active region. It accepts orders as long as it keeps writing lease records. */

@@ -109,7 +109,7 @@ describe('with an external database', () => {
     expect(primary.working).toBe(2);
   });
 
-  it('takes over a lease held by a standby running release 0.2.0, and writes lease records that release 0.2.0 can read', async () => {
+  it('takes over a stored lease of the standby, and writes records with the same fields', async () => {
     const { objects, primary } = withReplica(clock, 6);
     const stored = '{"region":"standby","data":"standby","alone":true,"at":"2026-12-01T12:00:00.000Z"}\n';
     objects.set('region/000000000007.json', Buffer.from(stored));

@@ -85,11 +85,7 @@ export const register: RegisterCommands = (program, context) => {
     .action((options: Selection) => summary(context, options));
   filtering(selecting(effect(quarantine.command('list', { isDefault: true }), 'reads')))
     .description('list quarantined entries, oldest first')
-    .option(
-      '--limit <count>',
-      'max number of entries (default: 1,000)',
-      integerOption(),
-    )
+    .option('--limit <count>', 'max number of entries (default: 1,000)', integerOption())
     .option('--dismissed', 'list the dismissed entries instead, with their notes')
     .option(...jsonOption)
     .action((options: ListOptions) => list(context, options));

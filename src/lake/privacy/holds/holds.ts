@@ -47,8 +47,7 @@ const isDerived = async ({
 
 /**
  * The version of the algorithm that finds rows under a legal hold. It is part of `rulesHash`, so that a search done by
- * another version is repeated instead of trusted. For example, release 0.7.0 misses some CPFs, and may run during an
- * upgrade or after a rollback.
+ * another version is repeated instead of trusted.
  */
 const searchVersion = 2;
 

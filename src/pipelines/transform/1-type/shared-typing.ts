@@ -35,10 +35,6 @@ type TypingTask = {
   readonly known: readonly (readonly [string, string])[];
   /** The object store prefix under which an assisting worker puts its files. */
   readonly prefix: string;
-  /**
-   * Release 0.3.0 named this field `group`. The different name makes 0.3.0 workers fail on this task instead
-   * of returning incompatible files.
-   */
   readonly batch: Batch;
 };
 

@@ -88,7 +88,7 @@ export const typeRecords = async (
   }));
   const staged = await stageCaptures(session, prefix, copies, planned);
   const absencesOf = (column: string): number =>
-    summaries.reduce((sum, { absences }) => sum + (absences?.[column] ?? 0), 0);
+    summaries.reduce((sum, { absences }) => sum + (absences[column] ?? 0), 0);
 
   return {
     columns,
