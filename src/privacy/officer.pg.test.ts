@@ -214,7 +214,7 @@ describe('legal holds', () => {
     });
   });
 
-  it('a broad hold keeps her mandates and rows, also with a new reason or in a replay, until it is narrowed', async () => {
+  it('a broad hold keeps her mandates and rows, also in a replay, until it is narrowed', async () => {
     const { her, him, cnpj, store } = companyOf(7);
     await store(her, him);
     await store(him);
@@ -235,7 +235,7 @@ describe('legal holds', () => {
     await replayErasures(journal, backlog);
     await replayLakeErasures({ journal, config, lake }, backlog).finally(close);
 
-    await lastro('hold', 'JUR01', '--reason', 'Processo 7');
+    await expect(lastro('hold', 'JUR01', '--reason', 'Processo 7')).rejects.toThrow('an area takes one hold');
     expect(await desk.erase(her.cpf)).toMatchObject({
       exitCode: 1,
       holds: [{ id: 'JUR01', kept: [{ id: cnpj }, { id: 'credito.parcelas' }] }],
