@@ -19,6 +19,7 @@ it('writeXlsx ends its DuckDB query before it reports a failure', async () => {
     progress: () => stop.abort(new Error('cancelled')),
   });
   await expect(writing).rejects.toThrow('cancelled');
-  expect(run.mock.calls.filter(([sql]) => !sql.startsWith('SET '))).toEqual([['BEGIN'], ['ROLLBACK']]);
+  // `openStream` ends with this statement, after it has closed the result.
+  expect(run).toHaveBeenLastCalledWith('RESET SESSION preserve_insertion_order');
   expect(run.mock.settledResults.filter(({ type }) => type !== 'fulfilled')).toEqual([]);
 });
