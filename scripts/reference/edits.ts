@@ -44,6 +44,7 @@ const kinds: Record<string, Readonly<Record<string, EditEffect>>> = {
 };
 
 const areaMeanings: Record<AreaEffect, string> = {
+  limit: 'Checked when an order is placed, and again when it is first decided',
   admission: 'Checked only when an order is placed',
   term: 'An order keeps the value with which it was placed',
   current: 'The current value applies, also to an extension of an open order',

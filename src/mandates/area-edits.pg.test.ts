@@ -101,6 +101,20 @@ describe('an edit of an area with two open orders and a signed one', () => {
     expect(await findingsOf({ [field]: value })).toMatchObject(isReported ? [finding] : []);
   });
 
+  it('counts an undecided order only for a setting that it keeps, not for a limit that reaches it', async () => {
+    const rules = [{ power: '*', allow: [{ diretor: 1 }], needs: ['conselho'] }];
+    const waiting = await desk.orderFor((await desk.company(people, rules)).cnpj);
+
+    const findings = await findingsOf({ maxAmount: '10.00', product: 'rural' });
+    await desk.post(waiting, 'cancel');
+
+    expect(waiting.state).toBe('needs_review');
+    expect(findings).toMatchObject([
+      { parameters: ['maxAmount'], openOrders: 2 },
+      { parameters: ['product'], openOrders: 3 },
+    ]);
+  });
+
   it('is reported to the approver', async () => {
     const as = await desk.token('*', 'mandates:read mandates:write');
     const body = { records: { areas: [{ ...area, active: false }] }, reason: 'Área encerrada.' };

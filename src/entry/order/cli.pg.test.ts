@@ -62,7 +62,7 @@ it("fails for a stranger's signature, and does not choose among the orders of on
     'does not count: not_a_representative',
   );
 
-  await order(`${place} --contract-id CCB-2`);
+  await order(`${place} --contract-id CCB-2 --idempotency-key second`);
   await expect(order('show CCB-2')).rejects.toThrow('several orders');
 });
 

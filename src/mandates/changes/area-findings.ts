@@ -3,7 +3,7 @@ import { counted } from '../../shared/wording/counted.ts';
 import { fieldOf } from '../file/read.ts';
 import { areaWarnings } from '../model/area-warnings.ts';
 import type { Area } from '../model/schema.ts';
-import { isKeptByOrders, type ParameterChange } from './area-parameters.ts';
+import { isKeptByOrders, isLimit, type ParameterChange } from './area-parameters.ts';
 import type { InForceDeps } from './in-force.ts';
 import type { Preview } from './schema.ts';
 
@@ -15,25 +15,40 @@ const openOrderFindings = async (
   { id }: Area,
   changes: readonly ParameterChange[],
 ): Promise<Findings> => {
-  const parameters = changes.filter(isKeptByOrders).map(({ name }) => name);
-  if (parameters.length === 0) {
+  const kept = changes.filter(isKeptByOrders);
+  if (kept.length === 0) {
     return [];
   }
 
   // Two counts can each use an index, so that the area's closed orders are not read.
-  const { rows } = await db.query<{ openOrders: number }>(
-    `SELECT (SELECT count(*) FROM order_states WHERE area_id = $1 AND is_undecided)::int
-          + (SELECT count(*) FROM order_states WHERE area_id = $1 AND is_open)::int AS "openOrders"`,
+  const { rows } = await db.query<{ undecided: number; decided: number }>(
+    `SELECT (SELECT count(*) FROM order_states WHERE area_id = $1 AND is_undecided)::int AS undecided,
+       (SELECT count(*) FROM order_states WHERE area_id = $1 AND is_open)::int AS decided`,
     [id],
   );
-  const openOrders = rows[0]?.openOrders ?? 0;
-  if (openOrders === 0) {
-    return [];
-  }
+  const { undecided = 0, decided = 0 } = rows[0] ?? {};
 
-  const list = `lastro order list --area ${id} --state deciding,needs_review,awaiting_signatures,outdated,on_hold`;
-  const message = `the edit of ${parameters.join(', ')} does not reach ${counted(openOrders, 'open order')}, because an order keeps the settings with which it was placed, also when it is decided again. If an order must follow the edit, cancel or withdraw it and place it again. To list them, run \`${list}\``;
-  return [{ severity: 'warning', code: 'open_orders_unchanged', field: '', parameters, openOrders, message }];
+  const decidedStates = 'awaiting_signatures,outdated,on_hold';
+  const unreached = [
+    {
+      edits: kept.filter(isLimit),
+      openOrders: decided,
+      states: decidedStates,
+      why: 'an order that has its quorum stays open',
+    },
+    {
+      edits: kept.filter((change) => !isLimit(change)),
+      openOrders: undecided + decided,
+      states: `deciding,needs_review,${decidedStates}`,
+      why: 'an order keeps the settings with which it was placed, also when it is decided again',
+    },
+  ].filter(({ edits, openOrders }) => edits.length > 0 && openOrders > 0);
+
+  return unreached.map(({ edits, openOrders, states, why }) => {
+    const parameters = edits.map(({ name }) => name);
+    const message = `the edit of ${parameters.join(', ')} does not reach ${counted(openOrders, 'open order')}, because ${why}. If an order must follow the edit, cancel or withdraw it and place it again. To list them, run \`lastro order list --area ${id} --state ${states}\``;
+    return { severity: 'warning', code: 'open_orders_unchanged', field: '', parameters, openOrders, message };
+  });
 };
 
 /** Warns of a new area whose id differs from a stored one's only in case. */

@@ -142,10 +142,14 @@ export const changedParameters = (before: AreaParameters, after: AreaParameters)
 
 const effects: Readonly<Partial<Record<string, AreaEffect>>> = areaEffects;
 
+/** Whether a change reaches the orders that are not decided yet, though not those that have their quorum. */
+export const isLimit = ({ name }: ParameterChange): boolean => effects[name] === 'limit';
+
 /** Whether an order that was placed before this change may differ from one placed after it. */
 export const isKeptByOrders = ({ name, before, after, loosens }: ParameterChange): boolean => {
   // A wider admission still admits the earlier orders. A list may be both widened and narrowed.
   const onlyWidens = name === 'callbacks' ? after === true : loosens && !loosening[name]?.(after, before);
 
-  return effects[name] === 'term' || (effects[name] === 'admission' && !onlyWidens);
+  const admits = effects[name] === 'limit' || effects[name] === 'admission';
+  return effects[name] === 'term' || (admits && !onlyWidens);
 };

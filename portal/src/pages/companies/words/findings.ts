@@ -138,7 +138,7 @@ const areaWords = ({ code, field, products, parameters = [], openOrders }: Findi
   }
 
   const orders = quantity(openOrders, 'ordem em aberto', 'ordens em aberto');
-  return `A mudança de ${and.format(parameters.map(parameterWords))} não alcança ${orders}: cada ordem mantém os parâmetros de quando foi criada. Se uma delas deve seguir a mudança, cancele-a ou retire-a, e crie outra.`;
+  return `A mudança de ${and.format(parameters.map(parameterWords))} não alcança ${orders}. Se uma delas deve seguir a mudança, cancele-a ou retire-a, e crie outra.`;
 };
 
 /** Words a finding after the entry, the acts and the day that it is about. */
