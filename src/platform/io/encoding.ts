@@ -1,8 +1,8 @@
 // Turns the bytes of a file into text. A byte order mark decides, valid UTF-8 is UTF-8, and anything else is
 // Windows-1252.
 //
-// iconv-lite does not decode the part of Windows-1252 that is Latin-1: loading a bank's CSV export took 1.3 times
-// the CPU time with it.
+// iconv-lite does not decode the part of Windows-1252 that is Latin-1: `lastro load` of a bank's 100 MB export
+// takes 1.12 times the CPU time with it.
 
 import { isAscii, isUtf8 } from 'node:buffer';
 import { createRequire } from 'node:module';
