@@ -400,3 +400,24 @@ describe('revoking and replacing representatives and instruments', () => {
     expect(added?.id).toMatch(/^instrumento-\d{6}$/);
   });
 });
+
+it('an emptied revocation, suspension or closure is lifted explicitly, because the API keeps an omitted one', () => {
+  const person = { cpf: '52998224725', name: 'Ana', role: 'diretor' };
+  const company = { cnpj: '11444777000161', name: 'Serra Azul Ltda' };
+  const form = formOf({
+    ...company,
+    active: false,
+    people: [{ ...person, revokedAt: '2026-03-02T13:00:00.000Z', suspended: true }],
+  });
+  const [row] = rowsIn(form.values, 'people');
+
+  const emptied = withValue(withValue(row, 'revokedAt', ''), 'suspended', []);
+  const record = recordOf(withValue(withRow(form, 'people', row.id, emptied), 'active', false));
+
+  expect(record).toEqual({
+    ...company,
+    active: true,
+    people: [{ ...person, revokedAt: false, suspended: false }],
+  });
+  expect(checkEntry('companies', record).issues).toEqual([]);
+});

@@ -30,6 +30,7 @@ import { orderTests } from './chromium/orders.ts';
 import { pageTests } from './chromium/pages.ts';
 import { reachingSignerTests } from './chromium/reaching-signers.ts';
 import { reportTests } from './chromium/reports.ts';
+import { restrictionTests } from './chromium/restrictions.ts';
 import { reviewTests } from './chromium/reviews.ts';
 import { signInTests } from './chromium/sign-in.ts';
 import { signedPdfTests } from './chromium/signed-pdf.ts';
@@ -80,6 +81,7 @@ describe.skipIf(missing !== undefined)(
     reachingSignerTests();
     electionTests();
     deathTests();
+    restrictionTests();
     // Late, so that the pages show what the other tests stored.
     layoutTests();
     // Late, because it starts alert evaluation, which adds load.

@@ -3512,6 +3512,63 @@ export type MandateChange = {
   correction: { version: number; content: Record<string, unknown>; skipped: number } | null;
 };
 
+export type ProposedInstrument = {
+  id: string;
+  kind: 'contrato_social' | 'estatuto' | 'ata' | 'procuracao' | 'substabelecimento' | 'outro';
+  title?: string;
+  issued?: string;
+  from?: string;
+  until?: string;
+  registry?: string;
+  document?: string;
+  replaces?: string[];
+  replacesRules?: string[];
+  delegatedFrom?: string;
+  grantedBy?: string[];
+  powers?: string[];
+  upTo?: string;
+  grantorsConfirmed?: boolean;
+  withoutReserve?: boolean;
+  formerHolders?: { role: string; title?: string }[];
+  maxAttorneyMonths?: number;
+  capital?: number;
+  adJudicia?: boolean;
+  revokedAt?: string | false;
+};
+
+export type ProposedRepresentative = {
+  cpf?: string;
+  cnpj?: string;
+  name: string;
+  email?: string;
+  phone?: string;
+  role: string;
+  title?: string;
+  from?: string;
+  until?: string;
+  afterTerm?: 'stays' | 'unconfirmed';
+  afterTermUntil?: string;
+  weight?: number;
+  onlyConsents?: boolean;
+  delegatedBy?: { cpf: string; role?: string };
+  upTo?: string;
+  limits?: {
+    per: 'act' | 'day' | 'week' | 'month' | 'quarter' | 'half_year' | 'year';
+    upTo: string;
+    powers?: string[];
+    channels?: string[];
+    products?: string[];
+  }[];
+  suspended?: boolean | string[];
+  reservations?: string[];
+  access?: boolean;
+  revokedAt?: string | false;
+  instrument?: string;
+  clause?: string;
+  text?: string;
+  document?: string;
+};
+
 export type MandateRecords = {
   powers?: {
     key: string;
@@ -3523,8 +3580,46 @@ export type MandateRecords = {
   platforms?: { key: string; name: string; kind?: string; requiresAccess?: boolean }[];
   signatureMethods?: { key: string; name: string }[];
   areas?: MandateArea[];
-  people?: MandatePerson[];
-  companies?: MandateCompany[];
+  people?: {
+    cpf: string;
+    name: string;
+    email?: string;
+    phone?: string;
+    born?: string;
+    deceased?: boolean;
+    diedOn?: string | false;
+    emancipated?: boolean;
+    capacity?: 'full' | 'assisted' | 'represented';
+    assistants?: string[];
+    maritalStatus?:
+      | 'single'
+      | 'married'
+      | 'separated'
+      | 'divorced'
+      | 'widowed'
+      | 'unmarried'
+      | 'married_separate_property';
+    separateProperty?: boolean;
+    spouse?: string;
+    instruments?: ProposedInstrument[];
+    people?: ProposedRepresentative[];
+    rules?: MandateRule[];
+    documents?: string[];
+    version?: number;
+  }[];
+  companies?: {
+    cnpj: string;
+    name: string;
+    active?: boolean;
+    instruments?: ProposedInstrument[];
+    people?: ProposedRepresentative[];
+    rules?: MandateRule[];
+    facts?: Record<string, string>;
+    approvals?: MandateApproval[];
+    confirmedReadings?: string[];
+    documents?: string[];
+    version?: number;
+  }[];
 };
 
 export type MandateTemplate = {
@@ -5590,7 +5685,7 @@ export type Api = {
       } | null;
       notices: {
         line: number;
-        code: 'renamed' | 'cleared' | 'revoked' | 'title' | 'bounded';
+        code: 'renamed' | 'revoked' | 'title' | 'bounded';
         field: string;
         message: string;
         title?: string;

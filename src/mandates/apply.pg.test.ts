@@ -227,7 +227,7 @@ describe('a valid file', () => {
     );
     const on = async (day: string) =>
       JSON.parse((await desk.mandates(['export', '--json', '--at', day])).stdout);
-    expect(await on('2020-02-29')).toEqual({ companies: [company(13)] });
+    expect(await on('2020-02-29')).toEqual({ companies: [{ ...company(13), version: 1 }] });
     expect(await on('2020-02-28')).toEqual({ companies: [] });
   });
 });

@@ -14,18 +14,22 @@ import { mandatesPlace, screenEntry } from './erasure/erased-returns.ts';
 import { type FileIssue, fieldOf, type RawEntry } from './file/read.ts';
 import { areaWarnings } from './model/area-warnings.ts';
 import { checkEntry, documentsUsed, type KeyUse, keysUsed, unknownKey } from './model/check.ts';
+import { instructionsOf } from './model/incoming.ts';
 import { withBuiltIn } from './model/reference-data.ts';
 import type { Issue, Kind } from './model/schema.ts';
 import { type DocumentFacts, inspectDocument, maxDocumentBytes, putContent } from './store/documents.ts';
+import { keepStagedRestrictions } from './store/kept-restrictions.ts';
 import { keepingFormerHolders, type Provenance, readStoredCatalog, rowOf } from './store/records.ts';
 import {
   type Counts,
   commitStaged,
+  isStagedOutdated,
   openStaging,
   type StagedDocument,
   stagedCounts,
   stagedDuplicates,
   stagedFiles,
+  stagedStale,
   stagedUnknownDocuments,
 } from './store/staging.ts';
 
@@ -61,8 +65,8 @@ const maxErrors = 10_000;
 const maxWarnings = 100;
 
 /**
- * Stores the records of a mandates file, all or none. Each replaces the stored record with the same key;
- * other stored records stay.
+ * Stores the records of a mandates file, all or none. Each replaces the stored record with the same key,
+ * but keeps the restrictions that it omits; other stored records stay.
  */
 export const applyEntries = async <Preview>(
   { db, store, clock, personIdKeys }: ApplyDeps,
@@ -126,6 +130,7 @@ export const applyEntries = async <Preview>(
       row,
       raw.line,
       named.map((one) => ({ ...one, party: row.chave })),
+      instructionsOf(raw.value, given),
     );
   }
   await staging.finish();
@@ -142,11 +147,19 @@ export const applyEntries = async <Preview>(
       field: 'document',
       message: 'no document with this hash is stored; give the path of the file',
     });
+  const kept = await keepStagedRestrictions(staging.db);
+  for (const { line, given, stored } of await stagedStale(staging.db))
+    refuse({
+      line,
+      field: 'version',
+      message: `this record was edited from version ${given}, but version ${stored} is stored; export it again and repeat the edit, or write "version: ${stored}" to replace that version`,
+    });
   if (errorCount > 0) return { ok: false, errors: errors.sort((a, b) => a.line - b.line), errorCount };
 
   warnings.push(
     ...missingKeyNotices(screening.unreadable).map((message) => ({ line: 1, field: '', message })),
   );
+  warnings.unshift(...kept.map(({ line, message }) => ({ line, field: '', message })));
   const preview = await options.preview?.(staging.db);
   if (options.dryRun) return { ok: true, counts: await stagedCounts(staging.db), warnings, preview };
   for await (const { sha256, path } of stagedFiles(staging.db)) {
@@ -168,6 +181,11 @@ export const applyEntries = async <Preview>(
   });
   const beforeCommit = async (tx: Tx): Promise<void> => {
     await options.beforeCommit?.(tx);
+    if (await isStagedOutdated(tx))
+      throw new ExpectedError(
+        'a record changed while the file was read; nothing was stored. Apply it again.',
+        1,
+      );
     await screening.record(tx, mandatesPlace);
   };
   return { ok: true, counts: await commitStaged(staging.db, provenance, beforeCommit), warnings, preview };

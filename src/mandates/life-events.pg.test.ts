@@ -217,7 +217,7 @@ it('a shortened term that afterTerm keeps in force is the first thing that the p
   expect(await warningsOf({ ...record, people: officer({ until: '2020-10-31' }) })).toBe('');
 });
 
-it('an old file names whom it frees of a revocation, also beyond the previewed records, but a new appointment is silent', async () => {
+it('an old file names the revocations that it keeps, also beyond the previewed records, but a new appointment is silent', async () => {
   const revoked = { revokedAt: '2020-12-01T13:00:00.000Z' };
   const paper = { id: 'a', kind: 'ata' };
   const [stays, leaves] = [
@@ -225,14 +225,14 @@ it('an old file names whom it frees of a revocation, also beyond the previewed r
     representative('E', 'administrador', { instrument: 'a' }),
   ];
   const old = recordOf([stays, leaves], [anyAdministrator], { instruments: [paper] });
-  const warning = /^.*E signs again for .* put back "revokedAt: 2020-12-01T13:00:00.000Z"\n$/;
+  const warning = /^.*the revocation of ("a"|E) stays on record; to lift it, write "revokedAt: false"\n$/;
 
   await desk.store({ ...old, instruments: [{ ...paper, ...revoked }] });
   const platforms = Array.from({ length: 20 }, (_, n) => ({ key: `canal${n}`, name: `Canal ${n}` }));
   expect((await desk.apply({ platforms, companies: [old] })).stderr).toMatch(warning);
 
   const people = [stays, { ...leaves, ...revoked }];
-  await desk.store({ ...old, people });
+  await desk.store({ ...old, instruments: [{ ...paper, revokedAt: false }], people });
   expect(await warningsOf({ ...old, people: [...people, { ...leaves, from: '2021-01-01' }] })).toBe('');
   expect(await warningsOf(old)).toMatch(warning);
 });

@@ -118,8 +118,13 @@ const mandateSteps: Step[] = [
       });
       await bank.desk.apply({ people: [{ ...person, deceased: true }] });
       return {
-        ...(await propose(bank, { people: [person] })),
-        changes: [{ represents: ['Empresa'], differences: [{ before: { deceased: true }, after: {} }] }],
+        ...(await propose(bank, { people: [{ ...person, deceased: false }] })),
+        changes: [
+          {
+            represents: ['Empresa'],
+            differences: [{ before: { deceased: true }, after: { deceased: false } }],
+          },
+        ],
         isInEffect: () => hasQuorum(bank, orderOf(cnpj)),
         alter: () => bank.desk.apply({ people: [{ ...person, capacity: 'represented' }] }),
       };

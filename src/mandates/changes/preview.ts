@@ -5,6 +5,7 @@ import type { ScreenedEntry } from '../erasure/erased-returns.ts';
 import { fieldOf } from '../file/read.ts';
 import { asCompany, withPermission } from '../model/individuals/attorneys.ts';
 import { grantWarnings } from '../model/individuals/check-grants.ts';
+import type { KeptNotice } from '../model/kept-restrictions.ts';
 import { type Area, type Company, type Entry, keyOf, type Person } from '../model/schema.ts';
 import { readRepresentedNames } from '../store/history.ts';
 import { doubtOf } from '../view/reading.ts';
@@ -35,7 +36,7 @@ export type Proposed = Entry & {
   basedOn: number;
   isCorrection?: true;
   inviteAgain?: true;
-  notices?: ScreenedEntry['notices'];
+  notices?: (ScreenedEntry['notices'][number] | KeptNotice)[];
 };
 
 type Item = Record<string, unknown>;

@@ -8,9 +8,11 @@ import { type ViolationDetail, violation } from '../../shared/wording/violations
 import { mayChange } from '../access.ts';
 import { screenEntry } from '../erasure/erased-returns.ts';
 import { checkEntry, documentsUsed, keysUsed, unknownKey } from '../model/check.ts';
+import { type Instructions, instructionsOf } from '../model/incoming.ts';
 import { withBuiltIn } from '../model/reference-data.ts';
 import { type Entry, type Kind, keyOf, kinds, type Path } from '../model/schema.ts';
 import { listDocuments } from '../store/documents.ts';
+import { keepingRestrictions } from '../store/kept-restrictions.ts';
 import { hashOfContent, keepingFormerHolders, readRecords, readStoredCatalog } from '../store/records.ts';
 import type { Proposed } from './preview.ts';
 import { rebase } from './rebase.ts';
@@ -56,6 +58,7 @@ export const checkProposal = async (
   const catalog = withBuiltIn(await readStoredCatalog(db));
   const violations: FieldViolation[] = [];
   const entries = new Map<string, Entry & Pick<Proposed, 'notices'>>();
+  const instructions = new Map<string, Instructions>();
   for (const { kind, value, index } of given) {
     const refuse = (path: Path, detail: ViolationDetail): void =>
       void violations.push({ pointer: jsonPointer(['records', kind, index, ...path]), ...detail });
@@ -68,6 +71,7 @@ export const checkProposal = async (
     const { entry, notices } = await screenEntry(screening, checked, clock());
     if (!entry) continue;
     if (entries.has(recordName(entry))) refuse([], violation('record_repeated'));
+    instructions.set(recordName(entry), instructionsOf(value, checked));
     const complete = isCorrection ? entry : await keepingFormerHolders(db, entry);
     entries.set(recordName(entry), { ...complete, ...(notices.length > 0 && { notices }) });
     // Powers, platforms and signature methods come first in `kinds`, so later records can use keys defined in
@@ -92,16 +96,23 @@ export const checkProposal = async (
   const proposed: Proposed[] = [];
   for (const [index, entry] of all.entries()) {
     const { version = 0, content } = current[index] ?? {};
+    const { version: editedFrom = version, lifted = [] } = instructions.get(recordName(entry)) ?? {};
     const record = {
       ...entry,
-      basedOn: Object.hasOwn(basedOn, keyOf(entry)) ? Number(basedOn[keyOf(entry)]) : version,
+      basedOn: Object.hasOwn(basedOn, keyOf(entry))
+        ? Number(basedOn[keyOf(entry)])
+        : Math.min(editedFrom, version),
     };
-    const [latest] = record.basedOn === version ? [record] : (merges && (await rebase(db, [record]))) || [];
-    if (!latest)
+    const [rebased] = record.basedOn === version ? [record] : (merges && (await rebase(db, [record]))) || [];
+    if (!rebased)
       throw new Problem(
         'conflict',
         `A record is now at version ${version}. Read it again and repeat the edit.`,
       );
+
+    const kept = await keepingRestrictions(db, rebased, lifted);
+    const notices = [...(rebased.notices ?? []), ...kept.notices];
+    const latest = { ...rebased, ...kept.entry, ...(notices.length > 0 && { notices }) };
     if (content && hashOfContent(content) === hashOfContent(latest.content)) continue;
 
     if (isCorrection && (entry.kind !== 'companies' || !content))

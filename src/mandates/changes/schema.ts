@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { documentReference, text } from '../model/fields.ts';
+import { incomingSchemas } from '../model/incoming.ts';
 import { kinds, sections } from '../model/schema.ts';
 import { actKind, actor, combinations, instant, isoDay, mergedRow, names } from '../view/schema.ts';
 
@@ -14,8 +15,8 @@ export const recordsSchema = z
     platforms: z.array(sections.platforms),
     signatureMethods: z.array(sections.signatureMethods),
     areas: z.array(sections.areas),
-    people: z.array(sections.people),
-    companies: z.array(sections.companies),
+    people: z.array(incomingSchemas.people),
+    companies: z.array(incomingSchemas.companies),
   })
   .partial()
   .meta({ title: 'MandateRecords' });

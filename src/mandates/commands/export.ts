@@ -9,7 +9,7 @@ import { openConfiguredStore } from '../../platform/store/configured-store.ts';
 import type { Store } from '../../platform/store/store.ts';
 import { valueAt } from '../../shared/json-pointer.ts';
 import { endOfDay } from '../../shared/local-days.ts';
-import { recordsOf, type Selection, yamlEntry } from '../file/write.ts';
+import { type Selection, versionedRecordsOf, yamlEntry } from '../file/write.ts';
 import { documentsUsed } from '../model/check.ts';
 import { cnpj, day } from '../model/fields.ts';
 import { kinds } from '../model/schema.ts';
@@ -55,8 +55,8 @@ async function* fileText(
   let sections = 0;
   for (const kind of kinds) {
     let count = 0;
-    for await (const text of recordsOf(deps.db, kind, selection)) {
-      const content: unknown = JSON.parse(text);
+    for await (const { text, version } of versionedRecordsOf(deps.db, kind, selection)) {
+      const content: unknown = { ...JSON.parse(text), version };
       if (options.documents !== undefined)
         await writeDocuments(deps, content, options.documents, options.out);
       if (count === 0) yield isJson ? `${sections === 0 ? '{' : '\n],\n'}"${kind}": [\n` : `${kind}:\n`;

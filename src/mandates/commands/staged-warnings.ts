@@ -12,7 +12,7 @@ const changedSql = `
   WHERE m.hash_sha256 <> s.hash_sha256 AND tipo IN ('companies', 'people')`;
 
 /**
- * Warns about imported records that keep or restore signing powers, for example by removing a revocation. This checks
+ * Warns about imported records that keep signing powers that were probably meant to end. This checks
  * the whole file, because the preview covers only its first few records.
  */
 export const stagedKeptPowers = async (db: Db, now: Date): Promise<FileIssue[]> => {

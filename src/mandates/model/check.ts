@@ -6,6 +6,7 @@ import { detailOf } from '../../shared/schema-violations.ts';
 import { type CodedViolation, violation } from '../../shared/wording/violations/violations.ts';
 import { companyIssues } from './check-company.ts';
 import { centsOf } from './fields.ts';
+import { withoutInstructions } from './incoming.ts';
 import { grantIssues } from './individuals/check-grants.ts';
 import type { Catalog } from './reference-data.ts';
 import {
@@ -24,7 +25,7 @@ export type CheckedEntry = { entry: Entry | null; issues: RecordViolation[] };
 
 /** Parses one incoming record and checks its consistency. `entry` is null if there is any issue. */
 export const checkEntry = (kind: Kind, value: unknown, now: Date = new Date()): CheckedEntry => {
-  const parsed = sections[kind].safeParse(value, { error: defaultMessages });
+  const parsed = sections[kind].safeParse(withoutInstructions(value), { error: defaultMessages });
   if (!parsed.success) {
     const issues = parsed.error.issues.flatMap((issue) => issuesOf(issue, [], value));
     return { entry: null, issues };

@@ -34,7 +34,7 @@ it('a lost death that is entered again during a read is not missed', async () =>
 
   await enterDeath();
   const { rows } = await desk.db.query('SELECT hash_sha256 FROM mandatos WHERE chave = $1', [person.cpf]);
-  await desk.apply({ people: [person] });
+  await desk.apply({ people: [{ ...person, deceased: false }] });
   await markUnconfirmed('people', person.cpf, rows[0].hash_sha256);
 
   const civilRecords = vi.fn(source.civilRecords).mockImplementationOnce(async (...query) => {

@@ -10,7 +10,7 @@ const row = (values: object) => ({
 });
 const isNamed = (role: string): boolean => role === 'procurador';
 
-it('a renewal inherits the restrictions of the latest term, unless an empty cell clears them', () => {
+it('a renewal inherits the restrictions of the latest term, unless a cell clears them', () => {
   const restrictions = { upTo: '1000.00', suspended: true, reservations: ['Só com o diretor'] };
   const base = renewalOf({}, [{ ...stored, from: '2026-01-01', ...restrictions }, stored]);
   const renewal = row({ from: '2026-12-21' });

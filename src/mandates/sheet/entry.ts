@@ -28,7 +28,7 @@ export const renewalOf = (
 };
 
 /**
- * Applies a row to a stored entry. An empty cell clears its field, and a field without a column is unchanged.
+ * Applies a row to a stored entry. A field that the row lacks is unchanged.
  * @param isNamed whether a rule of the company names the role with this id
  */
 export const entryOf = (

@@ -46,7 +46,7 @@ describe('a spreadsheet of representatives', () => {
     expect(stdout).toContain('gain signing power: José');
     expect(stdout).toContain('A loan without one exceeds every limit.');
     expect(stdout).toContain('line 2: José, "Diretor", until 2099-12-31, up to R$ 1000.00');
-    expect(stdout).toContain('line 3: Ana Prado, "diretor", until 2098-02-01, no ceiling');
+    expect(stdout).toContain('line 3: Ana Prado, "diretor", until 2098-02-01\n');
     expect((await desk.mandates(['import', file])).stderr).toContain('ignored columns: Agência');
     expect((await page(cnpj)).body.record).toEqual(
       company(20, {

@@ -23,12 +23,13 @@ import {
   type SheetColumn,
   type Suggestion,
 } from './columns.ts';
-import { fieldValue, type ValueOptions } from './values.ts';
+import { fieldValue, keepsStored, type ValueOptions } from './values.ts';
 
 export type SheetOptions = Omit<TableOptions, 'repeatMerged'> &
   ValueOptions &
   ColumnChoices & { readonly skipHiddenRows?: boolean | undefined };
 
+/** A field is absent if the row leaves it as it is stored, and undefined if the row clears it. */
 export type SheetRow = { line: number; values: Partial<Record<Field, unknown>> };
 
 /** An ambiguity in a spreadsheet. It could change who may sign, so it must be resolved by an explicit option. */
@@ -173,7 +174,11 @@ export const readSheetRows = async (source: Source, options: SheetOptions): Prom
   return {
     rows: rows.map(({ line, cells }) => ({
       line,
-      values: Object.fromEntries(read.map((one) => [one.field, fieldValue(one, cells[one.index], options)])),
+      values: Object.fromEntries(
+        read
+          .filter(({ field, index }) => !keepsStored(field, cells[index]))
+          .map((one) => [one.field, fieldValue(one, cells[one.index], options)]),
+      ),
     })),
     columns,
     ignoredColumns: columns

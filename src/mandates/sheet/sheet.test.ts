@@ -259,25 +259,20 @@ describe('spreadsheet layout', () => {
     expect((await read(bytes, { skipHiddenRows: true })).people).toEqual(directors);
   });
 
-  it('an import warns about a changed name and a removed ceiling', async () => {
-    const sheet = await read(
-      csv([...titles, 'Alçada'], [cnpj, directors[0].cpf, 'Rita Sales', 'diretor', '1'], row(1, '')),
-    );
-    expect(sheet.notices).toMatchObject([
-      { line: 2, code: 'renamed' },
-      { line: 3, code: 'cleared', field: 'upTo' },
-    ]);
+  it('an import warns about a changed name', async () => {
+    const sheet = await read(csv(titles, [cnpj, directors[0].cpf, 'Rita Sales', 'diretor']));
+    expect(sheet.notices).toMatchObject([{ line: 2, code: 'renamed' }]);
   });
 
   it('the error for an unreadable cell names its column and its value', async () => {
     const bytes = csv(
       [...titles, 'Até', 'Alçada'],
-      row(0, '31/01/28', 'sem limite'),
+      row(0, '31/01/28', 'a combinar'),
       row(1, '01/31/2028', '1'),
     );
     expect((await read(bytes)).errors).toEqual([
       'expected a date such as 31/12/2026, with four digits in the year (see --century-start); found "31/01/28" (column "Até")',
-      'expected an amount in reais such as 50.000,00, or an empty cell for no ceiling; found "sem limite" (column "Alçada")',
+      'expected an amount in reais such as 50.000,00, or "sem limite"; found "a combinar" (column "Alçada")',
       'expected a date such as 31/12/2026 (see --date-order); found "01/31/2028" (column "Até")',
     ]);
     expect((await read(bytes, { centuryStart: 2000 })).people[0].until).toBe('2028-01-31');

@@ -18,7 +18,7 @@ import { readSheetRows, type SheetOptions, type SheetRow, type SheetRows } from 
 import { matchTerms, termsOf } from './terms.ts';
 import { isUnreadable } from './values.ts';
 
-export const noticeCodes = ['renamed', 'cleared', 'revoked', 'title', 'bounded'] as const;
+export const noticeCodes = ['renamed', 'revoked', 'title', 'bounded'] as const;
 
 /** A warning about a spreadsheet row that is imported but may be a mistake. */
 export type SheetNotice = {
@@ -82,7 +82,7 @@ export const assumedTexts = ({ assumptions, mergedColumns, dayFirstColumns }: Sh
 
 const maxRowsShown = 200;
 
-/** Describes the person, dates and ceiling that each valid row was read as. A field without a column is omitted. */
+/** Describes the person, dates and ceiling that each valid row was read as. A field that stays as stored is omitted. */
 export const rowTexts = ({ rows }: Sheet): string[] => [
   ...rows.slice(0, maxRowsShown).map(({ line, values }) => {
     const read = (field: Field, label: string, empty: string): string[] =>
@@ -143,7 +143,7 @@ const companyEntry = (
   return {
     entry: { kind: 'companies', value, line, lineOf, explain },
     notices: rows.flatMap((row, index) => [
-      ...noticesOf(row, bases[index], names.get(row.values.cpf) ?? []),
+      ...nameNotices(row, names.get(row.values.cpf) ?? []),
       ...titleNotices(row, listed[index] ?? {}, named),
       ...(matched.has(row) ? [] : boundNotices(row, bases[index])),
       ...revocationNotices(row, matched.get(row), termsOf(before, rows, row.values), isRevoked),
@@ -182,26 +182,9 @@ const revocationNotices = (
   return [{ line, code: 'revoked', field: 'from', message }];
 };
 
-const limits = { upTo: 'ceiling', until: 'end of the term', reservations: 'reservation' } as const;
-
-const noticesOf = (
-  { line, values }: SheetRow,
-  updated: Partial<Representative> | undefined,
-  samePerson: readonly Representative[],
-): SheetNotice[] => {
-  const notices = (Object.keys(limits) as (keyof typeof limits)[])
-    .filter((field) => updated?.[field] !== undefined && field in values && values[field] === undefined)
-    .map((field): SheetNotice => {
-      const message = `an empty cell removes the stored ${limits[field]}`;
-      return { line, code: 'cleared', field, message };
-    });
+const nameNotices = ({ line, values }: SheetRow, samePerson: readonly Representative[]): SheetNotice[] => {
   const name = titleKey(String(values.name));
-  if (samePerson.length > 0 && samePerson.every((entry) => titleKey(entry.name) !== name))
-    notices.push({
-      line,
-      code: 'renamed',
-      field: 'name',
-      message: 'this CPF is stored under another name; check that the CPF and the name belong together',
-    });
-  return notices;
+  const isRenamed = samePerson.length > 0 && samePerson.every((entry) => titleKey(entry.name) !== name);
+  const message = 'this CPF is stored under another name; check that the CPF and the name belong together';
+  return isRenamed ? [{ line, code: 'renamed', field: 'name', message }] : [];
 };

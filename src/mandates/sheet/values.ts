@@ -1,6 +1,7 @@
 import { type Cell, type ColumnOptions, cellText, optionFor } from '../../files/files.ts';
 import { excerpt, quoted } from '../../platform/io/file-error.ts';
 import { decimalText } from '../../shared/decimal.ts';
+import { searchWords } from '../../shared/search-words.ts';
 import type { CodedViolation } from '../../shared/wording/violations/violations.ts';
 import { readDate } from '../../shared/written/date.ts';
 import { readDocument } from '../../shared/written/document.ts';
@@ -40,17 +41,33 @@ const dayOf = (text: string, title: string, { dateOrder, centuryStart }: ValueOp
       'a date such as 31/12/2026, with four digits in the year (see --century-start)',
       text,
     );
-  return day ?? unreadable('date', 'a date such as 31/12/2026, or an empty cell for an open term', text);
+  return day ?? unreadable('date', 'a date such as 31/12/2026, or "sem prazo" for an open term', text);
 };
 
-/** Converts a cell to the value format of the mandates file. Returns undefined for an empty cell. */
+/**
+ * The words that clear each field that can restrict a power, without accents. An empty cell keeps such a field, because
+ * a sheet is often filled only in part.
+ */
+const clearingWords: Partial<Record<Field, readonly string[]>> = {
+  upTo: ['sem limite', 'sem alcada', 'ilimitado', 'ilimitada'],
+  from: ['sem inicio'],
+  until: ['sem prazo', 'indeterminado', 'prazo indeterminado'],
+  reservations: ['sem ressalva', 'sem ressalvas'],
+  weight: ['sem quotas'],
+};
+
+/** Whether a cell leaves its field as it is stored. */
+export const keepsStored = (field: Field, cell: Cell | undefined): boolean =>
+  field in clearingWords && cellText(cell).trim() === '';
+
+/** Converts a cell to the value format of the mandates file. Returns undefined for a cell that is empty or clears its field. */
 export const fieldValue = (
   { field, title }: { field: Field; title: string },
   cell: Cell | undefined,
   options: ValueOptions,
 ): unknown => {
   const text = cellText(cell).trim();
-  if (text === '') return undefined;
+  if (text === '' || clearingWords[field]?.includes(searchWords(text).join(' '))) return undefined;
   const isTyped = typeof cell !== 'string';
   if (isTyped && cell?.kind === 'error')
     return unreadable('cell_error', 'a value, not a failed formula', text);
@@ -71,7 +88,7 @@ export const fieldValue = (
     case 'upTo': {
       const cents = readCents(text, isTyped ? '.' : optionFor(options.decimal, title));
       return cents === undefined
-        ? unreadable('amount', 'an amount in reais such as 50.000,00, or an empty cell for no ceiling', text)
+        ? unreadable('amount', 'an amount in reais such as 50.000,00, or "sem limite"', text)
         : decimalText(cents, 2);
     }
     case 'reservations':

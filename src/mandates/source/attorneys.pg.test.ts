@@ -266,17 +266,17 @@ it.each([{ delegatedFrom: 'p' }, {}, { withoutReserve: true }])(
 );
 
 it.each([
-  ['death_removed', { deceased: true }],
-  ['incapacity_removed', { capacity: 'represented' }],
-])('%s names the person and the attorney who sign again', async (code, ended) => {
+  [{ deceased: true }, { deceased: false }],
+  [{ capacity: 'represented' }, { capacity: 'full' }],
+])('after %j, the person and the attorney sign again only with %j', async (ended, lift) => {
   const old = adult('F', granting('P', loan));
-  await store({ ...old, ...ended });
+  const previewOf = async (person: object) =>
+    JSON.parse((await desk.apply({ people: [person] }, '--dry-run', '--json')).stdout).preview;
+  await store({ ...old, ...lift, ...ended });
 
-  const { stdout } = await desk.apply({ people: [old] }, '--dry-run', '--json');
-  expect(JSON.parse(stdout).preview).toMatchObject([{ gains: ['F', 'P'], findings: [{ code }, { code }] }]);
-  expect((await desk.apply({ people: [old] })).stderr).toMatch(
-    /^.*F signs again, .*\n.*P signs again for F, .*\n$/,
-  );
+  expect(await previewOf(old)).toEqual([]);
+  expect(await previewOf({ ...old, ...lift })).toMatchObject([{ gains: ['F', 'P'] }]);
+  await store({ ...old, ...lift });
 });
 
 it("a PDF that the attorney signed completes the grantor's order, only within the procuração", async () => {

@@ -1,5 +1,6 @@
 import type { Pool } from 'pg';
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
+import type { Instructions } from '../model/incoming.ts';
 import type { Kind } from '../model/schema.ts';
 import type { DocumentFacts } from './documents.ts';
 import { lockMandates, type Provenance, type RecordRow, recordColumns } from './records.ts';
@@ -41,7 +42,7 @@ export const openStaging = async (pool: Pool) => {
   await db
     .query(
       `SET statement_timeout = 0;
-       CREATE TEMP TABLE staged (${recordColumns}, linha int);
+       CREATE TEMP TABLE staged (${recordColumns}, linha int, given_version int, lifted json, compared_version int);
        CREATE TEMP TABLE staged_documents (party text COLLATE "C", line int, sha256 text, file json)`,
     )
     .catch((error: unknown) => {
@@ -50,9 +51,14 @@ export const openStaging = async (pool: Pool) => {
     });
   return {
     db,
-    add: async (row: RecordRow, line: number, named: readonly StagedDocument[]): Promise<void> => {
+    add: async (
+      row: RecordRow,
+      line: number,
+      named: readonly StagedDocument[],
+      { version, lifted }: Instructions,
+    ): Promise<void> => {
       documents.push(...named);
-      if (rows.push({ ...row, linha: line }) >= batchRows) await flush();
+      if (rows.push({ ...row, linha: line, given_version: version, lifted }) >= batchRows) await flush();
     },
     finish: async (): Promise<void> => {
       await flush();
@@ -96,6 +102,25 @@ export const stagedUnknownDocuments = async (db: Db): Promise<number[]> =>
        ORDER BY line LIMIT 10000`,
     )
   ).rows.map(({ line }) => line);
+
+const changesStoredSql = 'staged s JOIN mandatos m USING (tipo, chave) WHERE m.hash_sha256 <> s.hash_sha256';
+
+/** The imported records that would overwrite a later version than the one that they were edited from. */
+export const stagedStale = async (db: Db): Promise<{ line: number; given: number; stored: number }[]> =>
+  (
+    await db.query<{ line: number; given: number; stored: number }>(
+      `SELECT linha AS line, given_version AS given, versao AS stored FROM ${changesStoredSql} AND given_version < versao
+       ORDER BY linha LIMIT 10000`,
+    )
+  ).rows;
+
+/** Whether a record that the import would change has been stored anew since the two were compared. */
+export const isStagedOutdated = async (db: Db): Promise<boolean> => {
+  const { rows } = await db.query(
+    `SELECT FROM ${changesStoredSql} AND compared_version IS DISTINCT FROM versao LIMIT 1`,
+  );
+  return rows.length > 0;
+};
 
 /** Counts the imported records that are new, changed or unchanged, by record type (companies, people, …). */
 export const stagedCounts = async (db: Db): Promise<Partial<Record<Kind, Counts>>> => {

@@ -114,7 +114,7 @@ it("requires the signature of a guarantor's spouse again once a wrongly recorded
   const { cnpj } = await desk.company(directors, [alone]);
   const order = await desk.orderFor(cnpj, { guarantors: [{ type: 'person', document: married.cpf }] });
   expect(combinationsOf(order, 1)).toEqual(['G']);
-  await desk.apply({ people: [person('H')] });
+  await desk.apply({ people: [{ ...person('H'), deceased: false }] });
   await desk.settle();
   expect(combinationsOf(await desk.read(order), 1)).toEqual(['G + H']);
 });

@@ -54,13 +54,13 @@ describe('a guarantor who signs and then dies', () => {
       headline: 'Assinada por G e D; consta o falecimento de G',
     });
 
-    await storePerson('G');
+    await storePerson('G', { deceased: false });
     expect((await desk.read(order)).presentation.tone).toBe('good');
   });
 });
 
 describe('a dated death', () => {
-  it('flags what a personal attorney signed after that day, and postponing it warns', async () => {
+  it('flags what a personal attorney signed after that day, until the day is corrected', async () => {
     const grant = {
       instruments: [{ id: 'p', kind: 'procuracao', issued: '2020-01-01', powers: ['sign_guarantee'] }],
       people: [representative('P', 'procurador', { instrument: 'p' })],
@@ -76,8 +76,7 @@ describe('a dated death', () => {
     expect(await desk.read(order)).toMatchObject({ state: 'signed', contradicted: true });
     expect(await effectOf(daysAgo(0))).toBe('contradiction_lifted');
 
-    const { stdout, stderr } = await storePerson('H', { ...grant, diedOn: daysAgo(0) });
-    expect(stdout + stderr).toContain('postpones the day of death');
+    await storePerson('H', { ...grant, diedOn: daysAgo(0) });
     expect((await desk.read(order)).contradicted).toBe(false);
   });
 

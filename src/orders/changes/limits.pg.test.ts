@@ -114,7 +114,7 @@ describe('period limit usage', () => {
     const signedAt = new Date();
     await desk.store({ ...company, people: [{ ...a, suspended: true }, b] });
     expect((await desk.sign(order, 'A', signedAt)).signingState).toBe('signed');
-    await desk.store({ ...company, people: [limitedA, b] });
+    await desk.store({ ...company, people: [{ ...limitedA, suspended: false }, b] });
     expect(combinationsOf(await place(company))).toEqual(['B']);
   });
 

@@ -366,7 +366,7 @@ describe('a signature made before a change', () => {
     expect(order.signingState).toBe('signed');
     await desk.store({ ...company, people: [{ ...P, suspended: true }] });
     expect((await desk.read(order)).contradicted).toBe(false);
-    await desk.store({ ...company, people: [revoked] });
+    await desk.store({ ...company, people: [{ ...revoked, suspended: false }] });
     expect(await desk.read(order)).toMatchObject({
       signingState: 'signed',
       contradicted: true,

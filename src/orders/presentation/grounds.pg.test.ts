@@ -157,7 +157,8 @@ describe('a revoked legal instrument', () => {
     expect(notes).toEqual([expect.stringMatching(/^Poderes revogados em \d/)]);
     expect(reasonsOf(await desk.sign(late, 'P', at))).toEqual(['no_power']);
     expect((await desk.sign(early, 'P', new Date(at.getTime() - 1))).signingState).toBe('signed');
-    expect((await propose(company)).body.records).toMatchObject([
+    const instruments = company.instruments?.map((one) => ({ ...one, revokedAt: false }));
+    expect((await propose({ ...company, instruments })).body.records).toMatchObject([
       { gains: ['P'], differences: [{ before: { revokedAt: at.toISOString() } }] },
     ]);
   });

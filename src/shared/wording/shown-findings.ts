@@ -39,8 +39,7 @@ export const shownFindings = <One extends Finding>(findings: readonly One[]): On
   findings.filter((one) => one.severity !== 'info' && !findings.some((cause) => explains(cause, one)));
 
 /**
- * Whether a finding says that somebody can sign who probably should not, as when a change removes a revocation. Such
+ * Whether a finding says that somebody can sign who probably should not, as when a term is shortened but extended. Such
  * findings are shown first.
  */
-export const isUrgent = ({ code }: Finding): boolean =>
-  ['term_still_in_force', 'revocation_removed', 'death_removed', 'incapacity_removed'].includes(code);
+export const isUrgent = ({ code }: Finding): boolean => code === 'term_still_in_force';

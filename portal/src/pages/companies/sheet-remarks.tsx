@@ -158,10 +158,9 @@ const readingWords = (assumed: NonNullable<Sheet['assumed']>): string[] => [
   ...assumed.dayFirstColumns.map((title) => `Em “${title}”, as datas têm o dia antes do mês.`),
 ];
 
-const noticeWords = ({ line, code, field, message, title, role }: Sheet['notices'][number]): string => {
+const noticeWords = ({ line, code, message, title, role }: Sheet['notices'][number]): string => {
   const words: Names = {
     renamed: 'este CPF está cadastrado com outro nome.',
-    cleared: `a célula vazia apaga o dado cadastrado em ${columns[field]}.`,
     revoked: 'esta pessoa foi revogada neste cargo. Só vale um mandato que comece a partir da revogação.',
     title: `“${title}” ainda não conta como ${role}. Se deve contar, escreva “${role}” em Cargo e “${title}” em uma coluna Título.`,
     bounded:

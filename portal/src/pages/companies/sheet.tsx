@@ -104,8 +104,9 @@ export const SheetPage = () => {
     >
       <p className="soft">
         Uma linha por pessoa e cargo, com as colunas CNPJ, CPF, Nome e Cargo. São opcionais: Empresa, E-mail,
-        Telefone, Desde, Até, Alçada, Quotas e Ressalva. Uma célula vazia apaga o dado cadastrado. As regras
-        não mudam.
+        Telefone, Desde, Até, Alçada, Quotas e Ressalva. Uma célula vazia mantém datas, alçada, quotas e
+        ressalva; para retirá-las, escreva “sem início”, “sem prazo”, “sem limite”, “sem quotas” ou “sem
+        ressalva”. As regras não mudam.
       </p>
       <Questions open={sheet.data?.questions ?? []} choices={choices} onChange={setChoices} />
       <QueryResult to={sheet} waiting="Lendo a planilha">

@@ -124,6 +124,14 @@ const withDefault = (spec: FieldSpec, { builtIn }: Loaded): FieldSpec =>
     ? spec
     : { ...spec, unset: valueWords(spec, builtIn[spec.name], {}) };
 
+/** The API keeps a death or an incapacity that a record omits, so a field that the user has emptied says so. */
+const withLifts = (stored: StoredRecord, edited: StoredRecord): StoredRecord => ({
+  ...(stored['deceased'] === true && !edited['diedOn'] && { deceased: false }),
+  ...(stored['diedOn'] !== undefined && { diedOn: false }),
+  ...(stored['capacity'] !== undefined && { capacity: 'full' }),
+  ...edited,
+});
+
 const Editor = ({
   kind,
   loaded,
@@ -147,7 +155,7 @@ const Editor = ({
     reason: rejected?.reason ?? '',
   }));
   const { values, reason, grants = grantsFormOf(loaded.record) } = draft.state;
-  const record: StoredRecord = { ...recordOf(kind, values), ...grantsOf(grants) };
+  const record: StoredRecord = withLifts(loaded.record, { ...recordOf(kind, values), ...grantsOf(grants) });
   const owner = { cpf: String(record['cpf']), documents: loaded.documents ?? [] };
   const records = { [kind]: [record] } as MandateRecords;
   const [invites, setInvites] = useState(true);

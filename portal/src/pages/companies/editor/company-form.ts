@@ -41,7 +41,13 @@ export const ownFields: readonly Field[] = [
     read: ({ cnpj }) => document(String(cnpj)),
     write: (typed) => ({ cnpj: plainDocument(String(typed)) }),
   },
-  rare({ name: 'active', label: 'Cadastro encerrado: ninguém assina', control: 'flag', sets: false }),
+  rare({
+    name: 'active',
+    label: 'Cadastro encerrado: ninguém assina',
+    control: 'flag',
+    sets: false,
+    whenEmptied: true,
+  }),
   rare({
     name: 'facts',
     label: 'Redação de uma condição',

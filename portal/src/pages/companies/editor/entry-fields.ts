@@ -53,7 +53,7 @@ export const instrument = rare({
 export const ownDocument = rare({ name: 'document', label: 'Documento de apoio', control: 'document' });
 
 const powers = rare({ name: 'powers', label: 'Só para os atos', control: 'several', options: 'powers' });
-const revokedAt = rare({ name: 'revokedAt', label: 'Revogação', control: 'instant' });
+const revokedAt = rare({ name: 'revokedAt', label: 'Revogação', control: 'instant', whenEmptied: false });
 
 export const isGrant = (values: Values): boolean =>
   ['procuracao', 'substabelecimento'].includes(textIn(values, 'kind'));
@@ -314,6 +314,7 @@ export const personFields: readonly Field[] = [
     control: 'several',
     options: 'powers',
     first: everyAct,
+    whenEmptied: false,
     read: ({ suspended }) => (suspended === true ? '*' : suspended || undefined),
     write: (acts) => ({ suspended: (acts as string[]).includes('*') || acts }),
   }),

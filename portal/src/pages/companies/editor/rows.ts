@@ -89,6 +89,8 @@ export type Field = {
   /** Reads the field's value from the record. Needed if the stored name or shape differs from the form's. */
   readonly read?: (item: Item) => unknown;
   readonly write?: (value: unknown, values: Values) => Item;
+  /** What to send once the user empties the field, because the API keeps its stored value if it is omitted. */
+  readonly whenEmptied?: boolean;
   /** Stored properties that have no field, and are dropped once this one is edited. */
   readonly replaces?: readonly string[];
   /**
@@ -232,9 +234,13 @@ export const itemOf = (fields: readonly Field[], row: Row): Item => {
 
   const [before, after] = [writtenBy(fields, openRow(fields, stored)), writtenBy(fields, row)];
   const dropped = fields.flatMap(({ name, replaces = [] }) => (edited.includes(name) ? replaces : []));
+  const emptied = new Map(fields.map(({ name, whenEmptied }) => [name, whenEmptied]));
   const properties = Object.keys({ ...stored, ...after })
     .filter((name) => !dropped.includes(name))
-    .map((name) => [name, isSame(before[name], after[name]) ? stored[name] : after[name]]);
+    .map((name) => [
+      name,
+      isSame(before[name], after[name]) ? stored[name] : (after[name] ?? emptied.get(name)),
+    ]);
   return Object.fromEntries(properties.filter(([, value]) => value !== undefined));
 };
 

@@ -18,12 +18,8 @@ type Finding = MandatePreview['findings'][number];
 const warnings: Names = {
   term_still_in_force:
     'Continua podendo assinar depois do novo último dia, porque o cadastro prorroga o mandato. Se deixou o cargo, retire a prorrogação.',
-  revocation_removed:
-    'Volta a ter poderes, porque esta alteração retira uma revogação. Se a revogação ainda vale, mantenha-a no cadastro.',
-  death_removed:
-    'Volta a assinar, porque esta alteração retira o falecimento que consta no cadastro. Se não foi um engano, mantenha o falecimento.',
-  incapacity_removed:
-    'Volta a assinar, porque esta alteração retira a incapacidade que consta no cadastro. Se ela ainda vale, mantenha-a.',
+  restriction_kept:
+    'Uma revogação, suspensão, falecimento, incapacidade ou encerramento que a proposta omite continua no cadastro. Para retirar, apague o dado no registro em que ele consta.',
   death_recorded:
     'Deixa de assinar, mas ainda conta para “todos” e “a maioria”. Encerre seus mandatos em cada empresa e cadastre quem fica com o cargo ou as quotas. Se há data do óbito, as ordens que dependem de assinatura posterior a ela ficam marcadas com divergência.',
   band_gap: 'Há uma faixa de valor que nenhuma regra cobre. Corrija os limites ou inclua a regra que falta.',
@@ -155,11 +151,7 @@ export const findingWords = (finding: Finding, names: Names): string => {
   const spelling =
     finding.roles &&
     `O cargo é “${finding.roles.held}”, e a regra pede “${finding.roles.named}”. Se são o mesmo, use a grafia da regra.`;
-  const postponed =
-    code === 'death_removed' &&
-    entry === 'diedOn' &&
-    'Assinaturas posteriores ao óbito podem voltar a contar, porque esta alteração retira ou adia a data. Se não foi um engano, mantenha-a.';
-  const specific = postponed || (spelling ?? areaWords(finding));
+  const specific = spelling ?? areaWords(finding);
 
   return given([about, specific ?? warnings[code] ?? remarks[code] ?? message]).join(': ');
 };

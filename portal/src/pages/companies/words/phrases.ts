@@ -41,7 +41,7 @@ export const citationWords = (
   undefined;
 
 export const revocationWords = (revokedAt: string | undefined): string | undefined =>
-  revokedAt && `revogada em ${day(revokedAt)} às ${time(revokedAt)}`;
+  revokedAt ? `revogada em ${day(revokedAt)} às ${time(revokedAt)}` : undefined;
 
 /** Adds the names of a company's people, keyed by CPF or CNPJ, and of its instruments to `names`. */
 export const namesWith = (

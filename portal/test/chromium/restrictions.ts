@@ -1,0 +1,61 @@
+import { expect, it } from 'vitest';
+import { register } from '../../../src/mandates/cli.ts';
+import { readRecord } from '../../../src/mandates/store/records.ts';
+import { runCommand } from '../../../test/services/builders/command-line.ts';
+import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
+import { box } from './editor.ts';
+import { as, desk, go, link, page, showOnLaptop } from './fixture.ts';
+import { approve, propose } from './records.ts';
+
+const store = (file: object) =>
+  runCommand(register, ['mandates', 'apply', '-'], {
+    pool: desk.db,
+    env: { LASTRO_HOME: desk.home },
+    stdin: JSON.stringify(file),
+  });
+
+export const restrictionTests = (): void => {
+  it('lifts a revocation, and gives an approval a ceiling for each order', { tags: ['long'] }, async () => {
+    const cnpj = cnpjNumber(8_810);
+    const director = { cpf: cpfNumber(8_810), name: 'Nara Quintela', role: 'diretor' };
+    const approval = { fact: 'conselho', upTo: '5000000.00' };
+    const company = {
+      cnpj,
+      name: 'Moinho Quintela Ltda',
+      people: [{ ...director, revokedAt: '2026-03-02T13:00:00.000Z' }],
+      rules: [{ power: '*', allow: [{ diretor: 1 }], needs: ['conselho'] }],
+      approvals: [approval],
+    };
+    await store({ companies: [company] });
+
+    await as('Ana Moreira', `/empresas/${cnpj}/editar?linha=people-0`);
+    await box('Pessoa').getByLabel('Revogação').fill('');
+    await approve(await propose('A revogação foi um engano.'));
+
+    await as('Ana Moreira', `/empresas/${cnpj}/editar?linha=approvals-0`);
+    await box('Aprovação').getByLabel('O teto vale para').selectOption('Cada ordem');
+    await showOnLaptop('approval-form');
+    await approve(await propose('A ata fixa o teto por operação.'));
+
+    const { people, approvals } = (await readRecord(desk.db, 'companies', cnpj))?.content ?? {};
+    expect([people, approvals]).toEqual([[director], [{ ...approval, perOrder: true }]]);
+  });
+
+  it('lifts a death that was recorded by mistake', { tags: ['long'] }, async () => {
+    const person = { cpf: cpfNumber(8_811), name: 'Ivo Paranhos' };
+    await store({ people: [{ ...person, diedOn: '2026-03-01' }] });
+
+    await as('Renata Prado');
+    await go('/cadastros?aba=pessoas');
+    await page.getByLabel('Buscar pessoa').fill('paranhos');
+    await link(person.name).click();
+    await page.getByLabel('Data do óbito').fill('');
+    await page.getByLabel('Faleceu').selectOption('');
+    await approve(await propose('A certidão é de um homônimo.'));
+
+    expect((await readRecord(desk.db, 'people', person.cpf))?.content).toEqual({
+      ...person,
+      deceased: false,
+    });
+  });
+};
