@@ -89,8 +89,6 @@ jobs:
           include-hidden-files: true
       - if: matrix.script
         run: npm run ${{ matrix.script }}
-        env:
-          LASTRO_TEST_RELEASES: all
       - if: matrix.script == 'test:coverage'
         uses: actions/upload-artifact@v4
         with:
