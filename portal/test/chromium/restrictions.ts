@@ -3,8 +3,8 @@ import { register } from '../../../src/mandates/cli.ts';
 import { readRecord } from '../../../src/mandates/store/records.ts';
 import { runCommand } from '../../../test/services/builders/command-line.ts';
 import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
-import { box } from './editor.ts';
-import { as, desk, go, link, page, showOnLaptop } from './fixture.ts';
+import { box, edit } from './editor.ts';
+import { as, desk, link, page, showOnLaptop } from './fixture.ts';
 import { approve, propose } from './records.ts';
 
 const store = (file: object) =>
@@ -15,7 +15,7 @@ const store = (file: object) =>
   });
 
 export const restrictionTests = (): void => {
-  it('lifts a revocation, and gives an approval a ceiling for each order', { tags: ['long'] }, async () => {
+  it('lifts a revocation, and gives an approval a ceiling for each order', async () => {
     const cnpj = cnpjNumber(8_810);
     const director = { cpf: cpfNumber(8_810), name: 'Nara Quintela', role: 'diretor' };
     const approval = { fact: 'conselho', upTo: '5000000.00' };
@@ -28,25 +28,25 @@ export const restrictionTests = (): void => {
     };
     await store({ companies: [company] });
 
-    await as('Ana Moreira', `/empresas/${cnpj}/editar?linha=people-0`);
+    await as('Ana Moreira', `/empresas/${cnpj}/editar`);
+    await edit(director.name);
     await box('Pessoa').getByLabel('Revogação').fill('');
-    await approve(await propose('A revogação foi um engano.'));
-
-    await as('Ana Moreira', `/empresas/${cnpj}/editar?linha=approvals-0`);
+    await edit('Aprovação 1');
     await box('Aprovação').getByLabel('O teto vale para').selectOption('Cada ordem');
+    await box('Aprovação').scrollIntoViewIfNeeded();
     await showOnLaptop('approval-form');
-    await approve(await propose('A ata fixa o teto por operação.'));
+    await page.getByLabel('É um erro de digitação').selectOption('correction');
+    await approve(await propose('A revogação foi um engano, e o teto é por operação.'));
 
     const { people, approvals } = (await readRecord(desk.db, 'companies', cnpj))?.content ?? {};
     expect([people, approvals]).toEqual([[director], [{ ...approval, perOrder: true }]]);
   });
 
-  it('lifts a death that was recorded by mistake', { tags: ['long'] }, async () => {
+  it('lifts a death that was recorded by mistake', async () => {
     const person = { cpf: cpfNumber(8_811), name: 'Ivo Paranhos' };
     await store({ people: [{ ...person, diedOn: '2026-03-01' }] });
 
-    await as('Renata Prado');
-    await go('/cadastros?aba=pessoas');
+    await as('Renata Prado', '/cadastros?aba=pessoas');
     await page.getByLabel('Buscar pessoa').fill('paranhos');
     await link(person.name).click();
     await page.getByLabel('Data do óbito').fill('');
