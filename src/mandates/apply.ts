@@ -18,12 +18,12 @@ import { instructionsOf } from './model/incoming.ts';
 import { withBuiltIn } from './model/reference-data.ts';
 import type { Issue, Kind } from './model/schema.ts';
 import { type DocumentFacts, inspectDocument, maxDocumentBytes, putContent } from './store/documents.ts';
-import { keepStagedRestrictions } from './store/kept-restrictions.ts';
 import { keepingFormerHolders, type Provenance, readStoredCatalog, rowOf } from './store/records.ts';
 import {
   type Counts,
   commitStaged,
   isStagedOutdated,
+  keepStagedRestrictions,
   openStaging,
   type StagedDocument,
   stagedCounts,

@@ -1,9 +1,11 @@
 import type { Pool } from 'pg';
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
 import type { Instructions } from '../model/incoming.ts';
-import type { Kind } from '../model/schema.ts';
+import type { KeptNotice } from '../model/kept-restrictions.ts';
+import type { Entry, Kind } from '../model/schema.ts';
 import type { DocumentFacts } from './documents.ts';
-import { lockMandates, type Provenance, type RecordRow, recordColumns } from './records.ts';
+import { everRestrictedSql, keepingRestrictions } from './kept-restrictions.ts';
+import { lockMandates, type Provenance, type RecordRow, recordColumns, rowOf } from './records.ts';
 import { activateKeepingPowers } from './usual-powers.ts';
 
 export type Counts = { created: number; changed: number; unchanged: number };
@@ -102,6 +104,43 @@ export const stagedUnknownDocuments = async (db: Db): Promise<number[]> =>
        ORDER BY line LIMIT 10000`,
     )
   ).rows.map(({ line }) => line);
+
+/**
+ * Adds to the staged records the stored restrictions that they omit, and notes the version that each was compared
+ * with. Returns what was kept, by line.
+ */
+export const keepStagedRestrictions = async (db: Db): Promise<(KeptNotice & { line: number })[]> => {
+  const { rows: candidates } = await db.query<{ key: string }>(
+    `WITH compared AS (
+       UPDATE staged s SET compared_version = m.versao FROM mandatos m WHERE (m.tipo, m.chave) = (s.tipo, s.chave)
+       RETURNING s.tipo, s.chave, s.linha, m.hash_sha256 <> s.hash_sha256 AS differs
+     )
+     SELECT chave AS key FROM compared c
+     WHERE differs AND tipo IN ('companies', 'people') AND ${everRestrictedSql('c.tipo', 'c.chave')} ORDER BY linha`,
+  );
+
+  const notices: (KeptNotice & { line: number })[] = [];
+  for (let start = 0; start < candidates.length; start += batchRows) {
+    const { rows } = await db.query<Entry & { line: number; lifted: string[] }>(
+      `SELECT tipo AS kind, conteudo::json AS content, linha AS line, lifted FROM staged
+       WHERE tipo IN ('companies', 'people') AND chave = ANY ($1) ORDER BY linha`,
+      [candidates.slice(start, start + batchRows).map(({ key }) => key)],
+    );
+
+    const changed: object[] = [];
+    for (const { line, lifted, ...given } of rows) {
+      const kept = await keepingRestrictions(db, given, lifted);
+      if (kept.notices.length > 0) changed.push(rowOf(kept.entry));
+      notices.push(...kept.notices.map((notice) => ({ ...notice, line })));
+    }
+    await db.query(
+      `UPDATE staged s SET conteudo = k.conteudo, hash_sha256 = k.hash_sha256, pessoas = k.pessoas
+       FROM json_populate_recordset(NULL::staged, $1) k WHERE (k.tipo, k.chave) = (s.tipo, s.chave)`,
+      [JSON.stringify(changed)],
+    );
+  }
+  return notices;
+};
 
 const changesStoredSql = 'staged s JOIN mandatos m USING (tipo, chave) WHERE m.hash_sha256 <> s.hash_sha256';
 
