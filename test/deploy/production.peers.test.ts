@@ -11,7 +11,7 @@ import { Agent, fetch } from 'undici';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { version } from '../../src/platform/version.ts';
 import { exampleOrder } from '../services/servers/example-partner.ts';
-import { installRelease } from '../upgrade/releases.ts';
+import { installRelease, latestRelease as previous } from '../upgrade/releases.ts';
 import { readServices, type Service } from './compose-file.ts';
 import {
   expectMoreOrders,
@@ -32,7 +32,6 @@ const caddy = join(prefix, 'bin/caddy');
 const lacksTools = `set LASTRO_COMPOSE_PREFIX, or run: micromamba create -y -p ${prefix} -c conda-forge docker-compose caddy`;
 const missing = cannotInstall() ?? cannotBuild() ?? (existsSync(caddy) ? undefined : lacksTools);
 
-const previous = '0.11.0';
 const quietMs = 10 * 60_000;
 
 const keptFolder = process.env['LASTRO_TEST_IMAGE'];

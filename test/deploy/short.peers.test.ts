@@ -1,10 +1,8 @@
 // The short form of production.peers.test.ts, which CI runs: the checkout's source in place of the image, and one outage.
-// LASTRO_TEST_RELEASE=0.5.0 runs that release instead, with its own Compose files and manual.
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { version } from '../../src/platform/version.ts';
-import { installRelease, type Version } from '../upgrade/releases.ts';
 import {
   expectMoreOrders,
   expectNoAlert,
@@ -16,24 +14,21 @@ import {
   pagesSince,
 } from './expectations.ts';
 import { sourceImage } from './image.ts';
-import { cannotInstall, checkout, guideSection, onDisk, openServer, type Server } from './installation.ts';
+import { cannotInstall, checkout, guideSection, openServer, type Server } from './installation.ts';
 import { startTraffic, type Traffic } from './traffic.ts';
 
 const missing = cannotInstall();
-const earlier = process.env['LASTRO_TEST_RELEASE'] as Version | undefined;
 
 describe.skipIf(missing)(`the Compose installation (${missing ?? 'from source'})`, () => {
-  let release: string;
   let server: Server;
   let traffic: Traffic;
   let installedAt: number;
 
   beforeAll(async () => {
-    release = earlier ? installRelease(earlier, onDisk) : checkout;
-    server = await openServer({ images: { [`lastro:${earlier ?? version}`]: sourceImage(release) } });
+    server = await openServer({ images: { [`lastro:${version}`]: sourceImage(checkout) } });
     await rm(join(server.scratch, 'bank/config/pipelines'), { recursive: true });
 
-    await server.follow('Installing', release);
+    await server.follow('Installing');
     installedAt = Date.now();
     traffic = startTraffic(server.apiUrl, server.bank.token);
   }, 600_000);
@@ -52,7 +47,7 @@ describe.skipIf(missing)(`the Compose installation (${missing ?? 'from source'})
   });
 
   it('pages nobody for an upgrade and a restart of the database', async () => {
-    await server.follow('Upgrading', release);
+    await server.follow('Upgrading');
     await server.shell('docker compose restart postgres');
 
     await expectOrdersToWaitForBackup(server);

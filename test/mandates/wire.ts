@@ -61,7 +61,7 @@ const companyFor = (cnpj: string, { instruments, people, rules, approvals, ...re
   rules: rules.map(({ key, ...rule }) => ({
     id: `r${key}`,
     ...rule,
-    // The model infers nothing from neighbouring rules. test/upgrade/released-answers.ts tests that inference.
+    // The model infers nothing from neighbouring rules. test/upgrade/released-mandates.ts tests that inference.
     ...((rule.signers ?? rule.template) ? { prevails: false } : {}),
     ...(rule.review ? { text: `Cláusula ${key} do contrato social` } : {}),
     ...(rule.template ? { with: { ...templates[rule.template]?.[0], ...rule.with } } : {}),

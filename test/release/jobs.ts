@@ -119,21 +119,9 @@ const jobsOfSuite = (suite: string, groups: Group[]): Job[] => {
   });
 };
 
-const controls = Object.keys(scenarios).filter((name) => name.startsWith('control-'));
-const controlsPerJob = 4;
-
-const upgradeJobOf = (scenario: string): string => {
-  if (controls.includes(scenario)) {
-    return `upgrade-controls-${Math.floor(controls.indexOf(scenario) / controlsPerJob) + 1}`;
-  }
-
-  const { version } = scenarios[scenario];
-  return scenario.startsWith('daily-') ? `upgrade-daily-${version}` : `upgrade-${version}`;
-};
-
 const upgradeJobs = (): Job[] =>
-  [...Map.groupBy(Object.keys(scenarios), upgradeJobOf)].map(([name, names]) => ({
-    name,
+  [...Map.groupBy(Object.keys(scenarios), (name) => scenarios[name].version)].map(([version, names]) => ({
+    name: `upgrade-${version}`,
     command: npm('test:upgrade', ...names),
   }));
 
@@ -161,26 +149,12 @@ const extendedJob = (suite: string): Job => {
   return { name: `extended-${suite}`, command: npm(`test:${suite}`, ...files) };
 };
 
-const onNextDuckDb = (name: string, ...args: string[]): Job => ({
-  name: `duckdb-2-${name}`,
-  command: npm('test:next-duckdb', ...args),
-});
-
-const nextDuckDbJobs: Job[] = [
-  onNextDuckDb('types', 'types'),
-  onNextDuckDb('test', 'test'),
-  onNextDuckDb('slow-1', 'test:slow', '--shard=1/2'),
-  onNextDuckDb('slow-2', 'test:slow', '--shard=2/2'),
-  onNextDuckDb('next-day', 'next-day'),
-];
-
 export const releaseJobs = (): Job[] => [
   gitInstallJob,
   extendedJob('slow'),
   extendedJob('package'),
   ...upgradeJobs(),
   { name: 'long', command: npm('test:long') },
-  ...nextDuckDbJobs,
   ...jobsOfSuite('crash', crashGroups),
   ...jobsOfSuite('peers', peerGroups),
   ...soakJobs,

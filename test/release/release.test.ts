@@ -113,38 +113,29 @@ it('records nothing for an interrupted job', async () => {
   expect(resultOf(check, job(''))).toBeUndefined();
 });
 
-it('lists the duration of each job under the commit of its latest pass', () => {
+it("lists the duration of each job's latest pass", () => {
   const file = join(newCheck().folder, 'durations.md');
-  const result = (commit, changes = {}) => ({
-    commit,
-    seconds: 61,
-    outcome: 'passed',
-    skips: [],
-    ...changes,
-  });
+  const result = (seconds, changes = {}) => ({ seconds, outcome: 'passed', skips: [], ...changes });
   const record = (results) => recordDurations(file, new Map(Object.entries(results)));
   const skips = [{ reason: 'no server' }, { reason: 'no server' }];
 
-  record({ kept: result('aaa'), repeated: result('aaa'), failed: result('aaa'), removed: result('aaa') });
+  record({ kept: result(61), repeated: result(61), failed: result(61), removed: result(61) });
   record({
     kept: undefined,
-    repeated: result('bbb', { skips }),
-    failed: result('bbb', { outcome: 'failed' }),
+    repeated: result(121, { skips }),
+    failed: result(121, { outcome: 'failed' }),
   });
   record({
     kept: undefined,
     repeated: undefined,
     failed: undefined,
-    new: result('ccc', { outcome: 'failed' }),
+    new: result(181, { outcome: 'failed' }),
   });
 
-  expect(readFileSync(file, 'utf8').match(/^(## |\| `).*/gm)).toEqual([
-    '## Passed on aaa',
+  expect(readFileSync(file, 'utf8').match(/^\| `.*/gm)).toEqual([
     '| `kept` | 2 |  |',
+    '| `repeated` | 3 | 2: no server |',
     '| `failed` | 2 |  |',
-    '## Passed on bbb',
-    '| `repeated` | 2 | 2: no server |',
-    '## No recorded pass',
     '| `new` | | |',
   ]);
 });

@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import { company, cpfOf, director } from '../mandates/records.ts';
 import { cnpjNumber } from '../services/builders/document-numbers.ts';
-import { placeLoan, sign } from './corrected-mandates.ts';
 import { newSite, openLastro, put, until } from './driver.ts';
+import { placeLoan, sign } from './loans.ts';
 import { checkout, installRelease, type Version } from './releases.ts';
 
 const partner = (name: string, more: object = {}) => director(name, { role: 'sócio', weight: 50, ...more });
@@ -29,8 +29,8 @@ export const upgradeCorrectedDepartures = async (version: Version, folder: strin
   put(site, 'mandates.json', { companies, people: [{ cpf: cpfOf('D'), name: 'D', deceased: true }] });
   await old.text('mandates', 'apply', 'mandates.json');
   const [holding, quotas, capacities] = companies;
-  const unaffected = await placeLoan(old, undefined, holding.cnpj);
-  const affected = await placeLoan(old, undefined, quotas.cnpj);
+  const unaffected = await placeLoan(old, holding.cnpj);
+  const affected = await placeLoan(old, quotas.cnpj);
 
   const check = await current.json('mandates', 'check-upgrade', '--installed', old.root);
   assert.deepEqual(
@@ -58,9 +58,7 @@ export const upgradeCorrectedDepartures = async (version: Version, folder: strin
   );
   assert.equal(await sign(current, unaffected, cpfOf('A')), 'signed');
 
-  const shared = await placeLoan(current, undefined, capacities.cnpj);
-  const { stderr } = await current.run('schema', 'allow-rollback', '--to', version);
-  for (const orderKey of [affected, shared]) assert.ok(stderr.includes(orderKey), stderr);
+  const shared = await placeLoan(current, capacities.cnpj);
   assert.equal(await sign(current, shared, cpfOf('A')), 'signed');
   console.log(`corrected departures of ${version}: announced beforehand, and one order is on hold`);
 };

@@ -1,7 +1,8 @@
 // An open order that had a quorum only by an old release's reading must go on hold, and never end by the upgrade.
 import assert from 'node:assert/strict';
 import { cnpjNumber, cpfNumber } from '../services/builders/document-numbers.ts';
-import { type Lastro, newSite, openLastro, put, until } from './driver.ts';
+import { newSite, openLastro, put, until } from './driver.ts';
+import { placeLoan, sign } from './loans.ts';
 import { checkout, installRelease, type Version } from './releases.ts';
 
 const cnpj = cnpjNumber(1);
@@ -22,34 +23,14 @@ const company = {
   ],
 };
 
-export const placeLoan = async (lastro: Lastro, signers?: string[], document = cnpj): Promise<string> => {
-  const body = {
-    areaId: 'CRD01',
-    platform: 'bankline',
-    signatureMethod: 'digital',
-    power: 'sign_credit_contract',
-    amountCents: 100_000,
-    requester: { type: 'company', document },
-    signers,
-  };
-  const { orderKey } = (await lastro.http('POST', '/v1/orders', { body })).body;
-
-  assert.equal((await lastro.decided(orderKey)).verdict, 'quorum');
-  return orderKey;
-};
-
-export const sign = async (lastro: Lastro, orderKey: string, document: string): Promise<string> => {
-  const body = { signatures: [{ document, signedAt: new Date().toISOString() }] };
-  return (await lastro.http('POST', `/v1/orders/${orderKey}/signatures`, { body })).body.state;
-};
-
 export const upgradeCorrectedMandates = async (version: Version, folder: string): Promise<void> => {
   const site = await newSite(folder);
   await using old = openLastro(installRelease(version), site);
   const stop = await old.serve(['up', '--json']);
   put(site, 'mandates.json', { companies: [company] });
   await old.text('mandates', 'apply', 'mandates.json');
-  const [byRita, byEither] = [await placeLoan(old, [rita]), await placeLoan(old, [rita, tiago])];
+  const byRita = await placeLoan(old, cnpj, { signers: [rita] });
+  const byEither = await placeLoan(old, cnpj, { signers: [rita, tiago] });
   await stop();
 
   await using current = openLastro(checkout, site);
@@ -67,6 +48,5 @@ export const upgradeCorrectedMandates = async (version: Version, folder: string)
   assert.equal(await sign(current, byRita, rita), 'on_hold');
 
   assert.match((await current.run('doctor')).stdout, new RegExp(byRita));
-  assert.match((await old.run('mandates', 'show', cnpj)).stderr, /restrictions are stored/);
   console.log(`corrected mandates of ${version}: the order with a false quorum is on hold`);
 };

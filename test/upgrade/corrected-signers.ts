@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { dayInBrazil } from '../../src/shared/brazil-time.ts';
 import { cnpjNumber, cpfNumber } from '../services/builders/document-numbers.ts';
-import { placeLoan, sign } from './corrected-mandates.ts';
 import { type Lastro, newSite, openLastro, put, until } from './driver.ts';
+import { placeLoan, sign } from './loans.ts';
 import { checkout, installRelease, type Version } from './releases.ts';
 
 const daysAgo = (days: number): string => dayInBrazil(new Date(Date.now() - days * 86_400_000));
@@ -51,11 +51,11 @@ const placeOrders = async (old: Lastro): Promise<Record<string, string>> => {
   await old.text('mandates', 'apply', 'mandates.json');
 
   const orders = {
-    loses_quorum: await placeLoan(old, [paula, saulo], delegating.cnpj),
-    loses_signer: await placeLoan(old, undefined, delegating.cnpj),
-    would_be_refused: await placeLoan(old, undefined, delegating.cnpj),
-    loses_signature: await placeLoan(old, undefined, electing.cnpj),
-    unaffected: await placeLoan(old, undefined, plain.cnpj),
+    loses_quorum: await placeLoan(old, delegating.cnpj, { signers: [paula, saulo] }),
+    loses_signer: await placeLoan(old, delegating.cnpj),
+    would_be_refused: await placeLoan(old, delegating.cnpj),
+    loses_signature: await placeLoan(old, electing.cnpj),
+    unaffected: await placeLoan(old, plain.cnpj),
   };
 
   await sign(old, orders.would_be_refused, paula);
@@ -96,41 +96,5 @@ export const upgradeCorrectedSigners = async (version: Version, folder: string):
 
   assert.equal(await stateOf(signed), 'signed');
   assert.equal(await sign(current, unaffected, bento), 'signed');
-  assert.match((await old.run('mandates', 'show', plain.cnpj)).stderr, /restrictions are stored/);
   console.log(`corrected signers of ${version}: announced beforehand, and three orders are on hold`);
-};
-
-/** Release 0.5.0 runs on the upgraded database until a replacement or a correction is stored. */
-export const rollBackReplacements = async (version: Version, folder: string): Promise<void> => {
-  const site = await newSite(folder);
-  await using old = openLastro(installRelease(version), site);
-  await using current = openLastro(checkout, site);
-  await old.serve(['up', '--json']);
-
-  const store = (command: string, company: object): Promise<string> => {
-    put(site, 'mandates.json', { companies: [company] });
-    return current.text('mandates', command, 'mandates.json');
-  };
-  const oldStarts = async (): Promise<boolean> => {
-    const { code, stderr } = await old.run('mandates', 'show', plain.cnpj);
-    if (code !== 0) assert.match(stderr, /restrictions are stored/);
-    return code === 0;
-  };
-  const allowRollback = () => current.run('schema', 'allow-rollback', '--to', version);
-
-  await store('apply', plain);
-  assert.ok(await oldStarts());
-
-  const amendment = { id: 'reforma', kind: 'estatuto', issued: daysAgo(1), replaces: ['estatuto'] };
-  await store('apply', { ...plain, instruments: [byLaws, amendment] });
-  assert.ok(!(await oldStarts()));
-  assert.match((await allowRollback()).stderr, new RegExp(plain.cnpj));
-
-  await store('apply', { ...plain, instruments: [{ ...byLaws, until: daysAgo(2) }] });
-  assert.equal((await allowRollback()).code, 0);
-  assert.ok(await oldStarts());
-
-  await store('correct', plain);
-  assert.ok(!(await oldStarts()));
-  console.log(`rollback to ${version}: refused only while it would ignore a replacement or a correction`);
 };

@@ -1,7 +1,8 @@
 // Drives one release of Lastro from outside: its command line and its HTTP API, and nothing of src/.
+import assert from 'node:assert/strict';
 import { type ChildProcessByStdio, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { Readable } from 'node:stream';
@@ -46,11 +47,18 @@ export const newSite = async (folder: string): Promise<Site> => {
   return { folder, ports: { api, sandbox, worker, dynamo, sources, sqlserver, partners }, env };
 };
 
-/** Writes a file in the test installation's folder. Content other than a string is written as JSON. */
+/** Writes a file in the test installation's folder. Content other than text or bytes is written as JSON. */
 export const put = ({ folder }: Site, path: string, content: unknown): void => {
+  const isRaw = typeof content === 'string' || Buffer.isBuffer(content);
+
   mkdirSync(dirname(join(folder, path)), { recursive: true });
-  writeFileSync(join(folder, path), typeof content === 'string' ? content : JSON.stringify(content, null, 1));
+  writeFileSync(join(folder, path), isRaw ? content : JSON.stringify(content, null, 1));
 };
+
+export const readFile = ({ folder }: Site, path: string): Buffer => readFileSync(join(folder, path));
+
+/** Splits a command line at its spaces. */
+export const words = (line: string): string[] => line.split(' ');
 
 /** Polls until `look` returns something. */
 export const until = async <T>(what: string, look: () => Promise<T | false | undefined>): Promise<T> => {
@@ -86,10 +94,8 @@ export const openLastro = (
       cwd: site.folder,
       stdio: ['ignore', 'pipe', 'pipe'],
     });
-  const failure = (args: Argument[], code: unknown, stderr: string): Error =>
-    new Error(
-      `lastro ${args.slice(0, 3).join(' ')} exited with ${code}: ${stderr.trim().split('\n').at(-1)}`,
-    );
+  const failure = (args: Argument[], code: unknown, output: string): Error =>
+    new Error(`lastro ${args.slice(0, 3).join(' ')} exited with ${code}: ${output.trim().slice(-1_000)}`);
 
   const run = async (...args: Argument[]) => {
     const child = launch(args);
@@ -102,7 +108,7 @@ export const openLastro = (
   };
   const text = async (...args: Argument[]): Promise<string> => {
     const { code, stdout, stderr } = await run(...args);
-    if (code !== 0) throw failure(args, code, stderr);
+    if (code !== 0) throw failure(args, code, stdout + stderr);
     return stdout;
   };
 
@@ -126,25 +132,33 @@ export const openLastro = (
     });
 
   /**
-   * Calls the API as a client of a bank department (area). A response body that is not JSON is returned as
-   * text.
+   * Calls the API as a client of a bank department (area). A request body is JSON, or the bytes of a PDF. A
+   * response body that is not JSON is returned as text.
    */
   const http = async (method: string, path: string, request: Request = {}) => {
     const { scope = 'orders:read orders:write', area = 'CRD01', body, headers } = request;
     const args = ['token', '--area', area, '--scope', scope];
     if (!tokens.has(args.join())) tokens.set(args.join(), (await (issuer?.text ?? text)(...args)).trim());
+    const isPdf = Buffer.isBuffer(body);
     const response = await fetch(`http://127.0.0.1:${site.ports.api}${path}`, {
       method,
-      body: body && JSON.stringify(body),
+      body: isPdf ? body : body && JSON.stringify(body),
       headers: {
         authorization: `Bearer ${tokens.get(args.join())}`,
-        ...(body && { 'content-type': 'application/json' }),
+        ...(body && { 'content-type': isPdf ? 'application/pdf' : 'application/json' }),
         ...headers,
       },
     });
     const bytes = Buffer.from(await response.arrayBuffer());
     const isJson = /json/.test(response.headers.get('content-type') ?? '');
-    return { status: response.status, body: isJson ? JSON.parse(String(bytes)) : String(bytes) };
+    return { status: response.status, body: isJson ? JSON.parse(String(bytes)) : String(bytes), bytes };
+  };
+
+  /** Calls the API, and returns the body of a response that must be a success. */
+  const call = async (method: string, path: string, request?: Request) => {
+    const { status, body } = await http(method, path, request);
+    assert.ok(status < 300, `${method} ${path}: ${status} ${JSON.stringify(body)}`);
+    return body;
   };
 
   return {
@@ -155,9 +169,10 @@ export const openLastro = (
     text,
     serve,
     http,
+    call,
     json: async (...args: Argument[]) => JSON.parse(await text(...args, '--json')),
-    /** Whether the release has a group of commands. */
-    has: async (group: string) => new RegExp(`^  ${group} `, 'm').test(await text('--help')),
+    /** Returns a query's rows as CSV lines, without the header. */
+    rows: async (sql: string) => (await text('sql', sql, '--format', 'csv')).trim().split(/\r?\n/).slice(1),
     /** Waits until an order is decided, and returns it. */
     decided: (key: string) =>
       until(`the decision of ${key}`, async () => {

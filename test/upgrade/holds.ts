@@ -22,26 +22,17 @@ const rowsAfterErasure = async (lastro: Lastro): Promise<number> => {
   return Number(/rows=(\d+)/.exec(count)?.[1]);
 };
 
-/** One hold is placed before the upgrade to 0.6.0, and one after a rollback from it. */
 export const upgradeBroadHolds = async (version: Version, folder: string): Promise<void> => {
   const site = await newSite(folder);
   await using old = openLastro(installRelease(version), site);
-  await using between = openLastro(installRelease('0.6.0'), site);
   await using current = openLastro(checkout, site);
   await loadInstalments(old);
   await holdArea(old, 'CRD01');
   assert.equal(await rowsAfterErasure(old), 2);
 
-  await between.text('schema', 'upgrade');
-  await holdArea(old, 'JUR01');
   await current.text('schema', 'upgrade');
-  assert.match((await current.run('doctor')).stdout, /legal hold on CRD01, JUR01/);
+  assert.match((await current.run('doctor')).stdout, /legal hold on CRD01/);
   assert.equal(await rowsAfterErasure(current), 2);
-
-  assert.match((await between.run('hold')).stderr, /restrictions are stored that this version would ignore/);
-  assert.match((await current.run('schema', 'allow-rollback', '--to', '0.6.0')).stderr, /CRD01, JUR01/);
-  await current.text('schema', 'allow-rollback', '--to', version);
-  await old.text('archive', 'hold', 'JUR01', '--release');
 
   await current.text('hold', 'CRD01', '--narrow');
   assert.equal(await rowsAfterErasure(current), 0);

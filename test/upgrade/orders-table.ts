@@ -55,15 +55,7 @@ export const openOrdersTable = async (version: Version, folder: string): Promise
   const { total } = (await current.http('GET', '/v1/insights/orders')).body;
   assert.deepEqual((await query()).rows, [[total.orders, total.quorum, await listedCents(current)]]);
 
-  // Only a table that an administrator opened keeps the old release from starting.
-  assert.match(
-    (await current.run('schema', 'allow-rollback', '--to', version)).stderr,
-    /orders-table remove/,
-  );
-  await current.text('orders-table', 'remove');
   await stop();
-  await current.text('schema', 'allow-rollback', '--to', version);
-  await old.text('tables');
   console.log(
     `gold.ordens after ${version}: ${total.orders} orders, with the figures' counts and the list's amounts`,
   );

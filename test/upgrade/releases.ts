@@ -28,6 +28,11 @@ export const releasesSince = (first: Version): Version[] => {
   return versions.slice(versions.indexOf(first));
 };
 
+export const latestRelease = releasesSince('0.1.0').at(-1) as Version;
+
+/** Whether `version` is the release `first` or a later one. */
+export const isSince = (version: Version, first: Version): boolean => releasesSince(first).includes(version);
+
 const git = (...args: string[]): boolean =>
   spawnSync('git', args, { cwd: checkout, stdio: 'ignore', timeout: 120_000 }).status === 0;
 

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { put, type Site } from './driver.ts';
 
-const branches = [
+export const branches = [
   { codigo: '0001', nome: 'São João del-Rei', saldo: '1200.50' },
   { codigo: '0002', nome: 'Maringá', saldo: '98765432109876.01' },
   { codigo: '0003', nome: 'Ilhéus', saldo: '0.00' },
@@ -26,17 +26,17 @@ const series = (url: string) => {
 };
 
 /** Serves made-up APIs for the pipelines `agencias` and `bcb_sgs`. */
-export const serveSources = async ({ ports }: Site): Promise<AsyncDisposable> => {
+export const serveSources = async ({ ports }: Site, items = branches): Promise<AsyncDisposable> => {
   const server = createServer(({ url = '' }, response) => {
     response.setHeader('content-type', 'application/json').setHeader('connection', 'close');
-    response.end(JSON.stringify(url === '/agencias' ? { items: branches } : series(url)));
+    response.end(JSON.stringify(url === '/agencias' ? { items } : series(url)));
   });
   await once(server.listen(ports.sources, '127.0.0.1'), 'listening');
   return server;
 };
 
-/** Writes events to consolidate, one of them broken, and a pipeline file. */
-export const writeInputs = (site: Site): void => {
+/** Writes events to consolidate, one of them broken. */
+export const writeEvents = (site: Site): void => {
   for (let file = 0; file < 6; file++) {
     const lines = [0, 1, 2].map(
       (line) => `{"id":${file * 3 + line},"cidade":"Niterói","valor":12345678901234567890.10}\n`,
@@ -44,6 +44,9 @@ export const writeInputs = (site: Site): void => {
     put(site, `inputs/events/topics/pix/pix+0+${String(file * 3).padStart(10, '0')}.json`, lines.join(''));
   }
   put(site, 'inputs/events/cut.json', '{"id":');
+};
+
+export const writeBranchesPipeline = (site: Site): void => {
   put(
     site,
     'inputs/pipelines/agencias.mjs',
@@ -57,40 +60,5 @@ export const writeInputs = (site: Site): void => {
   },
   gold: [{ name: 'agencias_total', sql: 'SELECT 1 AS id, CAST(sum(saldo) AS DECIMAL(28,2)) AS saldo FROM silver.agencias', key: ['id'] }],
 });\n`,
-  );
-};
-
-/** Writes credit applications and a model file that reads them from the table `kept.credit`. */
-export const writeCreditInputs = (site: Site): void => {
-  const applications = Array.from({ length: 4_000 }, (_, n) => {
-    const score = 300 + ((n * 7919) % 600);
-    const day = `2025-${String(1 + (n % 12)).padStart(2, '0')}-${String(1 + (n % 27)).padStart(2, '0')}`;
-    return JSON.stringify({
-      id: `p${n}`,
-      day,
-      score,
-      bad: ((n * 104_729) % 997) / 997 < (900 - score) / 1_200,
-    });
-  });
-  put(site, 'inputs/credit/all.ndjson', `${applications.join('\n')}\n`);
-  const id = "document ->> '$.id' AS proposta_id";
-  const day = "CAST(document ->> '$.day' AS DATE)";
-  const model = {
-    name: 'kept',
-    about: 'A made-up portfolio',
-    area: 'CRD01',
-    months: 6,
-    approve: { from: 500 },
-    applications: `SELECT ${id}, ${day} AS data_proposta, CAST(document ->> '$.score' AS INTEGER) AS pontuacao FROM kept.credit`,
-    contracts: `SELECT ${id}, ${day} AS data_contrato,
-      CASE WHEN (document ->> '$.bad') = 'true' THEN ${day} + 90 END AS data_inadimplencia FROM kept.credit`,
-    variables: {
-      pontuacao: { kind: 'number', trend: 'falling', reason: 'Pontuação no bureau', source: 'bureau' },
-    },
-  };
-  put(
-    site,
-    'inputs/models/kept.mjs',
-    `export default ({ defineModel }) => defineModel(${JSON.stringify(model)});\n`,
   );
 };

@@ -1,18 +1,20 @@
 // `npm run test:upgrade`: runs the named scenarios of scenarios.ts, or all of them.
+//   --short    only the homes of the oldest and the latest release
+//   --samples  also saves the signed files of each home in test/fixtures/signed, for signed-files.test.ts
 import assert from 'node:assert/strict';
 import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { scratchParent } from '../services/runner/scratch-parent.ts';
-import { hasRelease, releasesSince } from './releases.ts';
+import { hasRelease, latestRelease } from './releases.ts';
 import { scenarios } from './scenarios.ts';
 
 const { values: options, positionals } = parseArgs({
-  options: { short: { type: 'boolean' } },
+  options: { short: { type: 'boolean' }, samples: { type: 'boolean' } },
   allowPositionals: true,
 });
 
-const short = ['0.1.0', `scripts-${releasesSince('0.1.0').at(-1)}`];
+const short = ['0.1.0', latestRelease];
 const names = positionals.length > 0 ? positionals : options.short ? short : Object.keys(scenarios);
 for (const name of names)
   assert.ok(name in scenarios, `expected ${Object.keys(scenarios).join(', ')}, found ${name}`);

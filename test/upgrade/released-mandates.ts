@@ -1,0 +1,75 @@
+// Stored records in the `signers` spelling get the answers of a release, by its own compiler and engine, except where a
+// wrong result was corrected. A correction never lets a new set sign.
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import type { Party } from '../../src/mandates/conversion/propose.ts';
+import type { Company } from '../../src/mandates/model/schema.ts';
+import type { QuorumInput } from '../../src/quorum/contract.ts';
+import { cpfOf, now } from '../mandates/records.ts';
+import { acts, signersCase } from '../mandates/signers-records.ts';
+import { checkout, installRelease, type Version } from './releases.ts';
+
+const records = 2_000;
+
+type Answer = { verdict: string; sets: string[][] };
+
+const openDecider = async (root: string) => {
+  const load = (path: string) => import(join(root, 'src', path));
+  const { mandateOf } = await load('mandates/model/powers.ts');
+  const { caseOf, caseFor } = await load('mandates/model/quorum-case.ts');
+  const { decideUnhashed } = await load('quorum/quorum.ts');
+
+  return ({ own, holdings }: Party, holds: boolean | null): Answer[] => {
+    const input: QuorumInput = caseOf(mandateOf(own, holdings), now, (id: string) => id);
+    const facts = input.facts?.map((fact) => (fact.id.includes('conselho') ? { ...fact, holds } : fact));
+
+    return acts.map((act) => {
+      const { verdict, coalitions } = decideUnhashed({ ...caseFor(input, act), facts, limit: 1_000 });
+      return { verdict, sets: verdict === 'quorum' ? coalitions.minimal : [] };
+    });
+  };
+};
+
+/** The sets of one answer that cannot sign by the other. */
+const missingFrom = ({ sets }: Answer, other: Answer): string[][] =>
+  sets.filter((set) => !other.sets.some((known) => known.every((person) => set.includes(person))));
+
+const attorneys = [...'PQRS'].map(cpfOf);
+
+/** Whether the record's wording explains the loss: these attorneys were appointed against a prohibition. */
+const isCorrected = ({ rules = [], instruments = [] }: Company, lost: string[][]): boolean =>
+  rules.some(({ forbid }) => forbid) &&
+  instruments.some(({ kind }) => kind === 'procuracao') &&
+  lost.every((set) => set.some((person) => attorneys.includes(person)));
+
+export const compareReleasedMandates = async (version: Version): Promise<void> => {
+  const [released, current] = [await openDecider(installRelease(version)), await openDecider(checkout)];
+  const counts = { quorum: 0, other: 0, corrected: 0 };
+  const wrong: string[] = [];
+
+  for (let seed = 0; seed < records; seed++) {
+    const { record, party } = signersCase(seed);
+    const approval = [true, true, null, false][seed % 4];
+    const [before, after] = [released(party, approval), current(party, approval)];
+
+    for (const [index, act] of acts.entries()) {
+      const [old, next] = [before[index], after[index]];
+
+      if (isDeepStrictEqual(old, next)) {
+        counts[old.verdict === 'quorum' ? 'quorum' : 'other'] += 1;
+      } else if (missingFrom(next, old).length === 0 && isCorrected(record, missingFrom(old, next))) {
+        counts.corrected += 1;
+      } else {
+        wrong.push(`seed ${seed}, ${act.power}, ${act.amountCents}: ${JSON.stringify([old, next])}`);
+      }
+    }
+  }
+
+  console.log(`${records} mandates are decided as by ${version}:`, counts);
+  assert.deepEqual(wrong.slice(0, 10), []);
+  assert.ok(
+    Math.min(counts.quorum, counts.other) > records,
+    'the records must often reach a quorum, and often none',
+  );
+};

@@ -1,0 +1,51 @@
+// The tables and columns of the database that an upgrade rewrites or drops on purpose. Every other value must survive.
+import { isSince, type Version } from './releases.ts';
+
+/** By the last release whose database is affected. */
+const rewritten: Partial<Record<Version, string[]>> = {
+  '0.1.0': [
+    // The later migrations replace those of this release.
+    'public.lastro_migrations',
+    // `runs` has these rows, and `notificacoes` this time.
+    'public.consolidate_runs',
+    'public.archive_runs',
+    'public.pipeline_runs',
+    'public.participantes.notificado_em',
+    // Leases hold a running report, and the old file is not reused for a new request.
+    'public.relatorios.executor',
+    'public.relatorios.prazo_execucao',
+    'public.relatorios.linhas_feitas',
+    'public.relatorios.linhas_previstas',
+    'public.relatorios.impressao_digital',
+    'public.vez_relatorios',
+    // Gains default parameters, and counts people instead of parties.
+    'public.envelopes.parametros',
+    'public.envelopes.numero_participantes',
+    // Jobs and schedules get another shape. The scenario `unfinished` runs them.
+    'pgboss.job',
+    'pgboss.job_common',
+    'pgboss.schedule',
+  ],
+  '0.11.0': [
+    // Only guarded a rollback.
+    'public.lastro_migrations.compatible',
+    'public.lastro_migrations.name',
+    'public.linked_tables',
+    // Only served old processes during an upgrade. `sql_models` has their content.
+    'public.pipeline_gold',
+    'public.pipeline_gold_changes',
+    'public.consolidate_domains',
+    'public.consolidate_domain_changes',
+    // A model that awaited a review is marked as stale instead.
+    'public.sql_models.needs_review',
+    'public.sql_models.reviewed_build',
+  ],
+};
+
+/** The job queue's own version and settings, which every release sets. Its jobs and schedules are compared. */
+const queueSettings = ['pgboss.version', 'pgboss.queue'];
+
+export const rewrittenSince = (version: Version): string[] => [
+  ...queueSettings,
+  ...Object.entries(rewritten).flatMap(([last, names]) => (isSince(last as Version, version) ? names : [])),
+];

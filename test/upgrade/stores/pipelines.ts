@@ -1,0 +1,47 @@
+import assert from 'node:assert/strict';
+import { words } from '../driver.ts';
+import { branches, serveSources, writeBranchesPipeline } from '../sources.ts';
+import type { Store } from './store.ts';
+
+const branchesSql = `SELECT codigo, nome, saldo FROM silver.agencias
+  UNION ALL SELECT 'total', NULL, saldo FROM gold.agencias_total ORDER BY 1`;
+
+const storedBranches = [
+  '0001,São João del-Rei,1200.50',
+  '0002,Maringá,98765432109876.01',
+  '0003,Ilhéus,0.00',
+];
+
+/** A pipeline of the bank's own with a gold table, and a built-in pipeline with windows. */
+export const pipelines: Store = {
+  since: '0.1.0',
+  prepare: writeBranchesPipeline,
+
+  fill: async ({ site, text }) => {
+    await using _ = await serveSources(site);
+    await text(...words('pipeline run agencias'));
+    await text(...words('pipeline backfill bcb_sgs --from 2024-01-01 --to 2024-02-01'));
+  },
+
+  // The source is not served, so only the stored responses can give these rows.
+  read: async ({ text, rows }) => {
+    await text(...words('pipeline run agencias --rebuild'));
+    assert.deepEqual(await rows(branchesSql), [...storedBranches, 'total,,98765432111076.51']);
+  },
+
+  write: async ({ site, text, rows }) => {
+    await using _ = await serveSources(site, [...branches, { codigo: '0004', nome: 'Crato', saldo: '0.49' }]);
+    await text(...words('pipeline run agencias --refill'));
+    await text(...words('pipeline backfill bcb_sgs --from 2024-01-20 --to 2024-02-10'));
+
+    assert.deepEqual(await rows(branchesSql), [
+      ...storedBranches,
+      '0004,Crato,0.49',
+      'total,,98765432111077.00',
+    ]);
+
+    // The daily series have 30 weekdays in both windows together.
+    const days = 'SELECT max(n) FROM (SELECT count(*) AS n FROM silver.bcb_sgs GROUP BY serie)';
+    assert.deepEqual(await rows(days), ['30']);
+  },
+};
