@@ -6,7 +6,6 @@ import { transaction } from '../../platform/postgres/pool.ts';
 import { retry } from '../../platform/retry.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { alteredColumns } from '../cluster/altered-columns.ts';
-import { fileBatches, rowsInFiles } from '../cluster/file-batches.ts';
 import { hasPartitionKeys } from '../cluster/trino-sql.ts';
 import { openWork, type Work } from '../cluster/work-tables.ts';
 import { type FileCache, groupBytesOf } from '../file-cache.ts';
@@ -19,6 +18,7 @@ import type { CommitOptions, Committed, Lake, Replacement, Table } from '../iceb
 import { loadTable, replaceFiles } from '../iceberg/tables.ts';
 import { targetFileBytes, type WriteOptions, type WriterDeps, writeDataFiles } from '../parquet/writer.ts';
 import { scanPlan } from '../scan.ts';
+import { fileBatches, rowsInFiles } from './file-batches.ts';
 
 export type RewriteDeps = WriterDeps & { readonly lake: Lake; readonly files: FileCache };
 

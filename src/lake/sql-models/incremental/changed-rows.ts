@@ -1,6 +1,5 @@
 /** Queries the rows that a commit added to a source or removed from it, on DuckDB or on the cluster. */
 import { allRows, inTimeZone, quoteName, quoteText } from '../../../platform/duckdb/session.ts';
-import { fileBatches, rowsInFiles } from '../../cluster/file-batches.ts';
 import { openWork, type Work } from '../../cluster/work-tables.ts';
 import type { Cluster } from '../../iceberg/cluster.ts';
 import { positionFields, targetOf } from '../../iceberg/deletes.ts';
@@ -15,6 +14,7 @@ import {
   scanSql,
 } from '../../iceberg/scan/scan.ts';
 import { duckType } from '../../iceberg/schema/duckdb-types.ts';
+import { fileBatches, rowsInFiles } from '../../maintenance/file-batches.ts';
 import { withoutFilesOf } from '../../maintenance/removed-rows.ts';
 import { readInSession } from '../../scan.ts';
 import { decimalRuleOf } from '../other-engine.ts';
