@@ -97,7 +97,6 @@ const isLarge = ({ parties }: OrderFacts): boolean =>
 export const assemblyFailpoints = [
   'job-started',
   'powers-answered',
-  'powers-kept',
   'registry-answered',
   'evidence-kept',
   'decided',

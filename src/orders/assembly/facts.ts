@@ -45,7 +45,7 @@ type Order = { request: Act; terms: OrderTerms; createdBy: string };
 const contactGraceMs = 50;
 
 /**
- * Fetches the facts for a decision from the partners. Every response is stored as evidence before it is used.
+ * Fetches the facts for a decision from the partners. Every response is stored as evidence before it is returned.
  * An unavailable partner is reported in `missing` instead of throwing, so that the engine can still decide
  * what it can.
  */
@@ -65,8 +65,6 @@ export const gatherFacts = async (deps: GatherDeps, order: Order, call: Call): P
   const attorneys = await Promise.all(parties.map((party) => attorneysOf(source, order, party, records)));
   const grants = attorneys.flatMap((found) => [found?.own ?? [], found?.spouse ?? []].flat());
   await deps.reached?.('powers-answered');
-  await ask.keepNew();
-  await deps.reached?.('powers-kept');
 
   const documents = documentsToReach(order, parties, powers, grants);
   const contacts = contactsOf(deps, ask, documents, parties, grants);
