@@ -3,8 +3,7 @@ import { hasAmount } from '../../partners/partners.ts';
 import type { FieldViolation } from '../../platform/http/problem.ts';
 import { signingHostsOf } from '../../shared/signing-url.ts';
 import { type CodedViolation, violation } from '../../shared/wording/violations/violations.ts';
-import type { OpenOrder } from '../model.ts';
-import type { PartialRequest, Party } from './request.ts';
+import type { OrderRequest, PartialRequest, Party } from './request.ts';
 
 type Keys = Record<keyof ReferenceData, readonly { key: string; hasAmount?: boolean | undefined }[]>;
 
@@ -36,12 +35,15 @@ export const checkStandards = (
   return violations;
 };
 
+/** What an order's terms say about one of its acts. */
+type ActTerms = { consultsPowers: boolean; hasAmount?: boolean };
+
 /**
  * Whether an accepted order is within an area's present limits: its platform, method, powers, amount and parties. An
  * order that declared its signers is outside them once the area has that power looked up.
  */
 export const isWithinLimits = (
-  { request, terms }: Pick<OpenOrder, 'request' | 'terms'>,
+  { request, terms }: { request: OrderRequest; terms: ActTerms & { furtherActs?: readonly ActTerms[] } },
   area: AreaParameters,
 ): boolean => {
   const acts = [

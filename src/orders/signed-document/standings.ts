@@ -1,6 +1,6 @@
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { startOfDay } from '../../shared/local-days.ts';
-import { type CheckedSignature, isRevocationUnknown } from '../../signed-pdf/contract.ts';
+import { type CheckedSignature, isRevocationUnknown } from '../../signed-pdf/signed-pdf.ts';
 import { exclusionOf, type Signer } from '../authority/authority.ts';
 import type { Signing } from '../presentation/signing-schema.ts';
 import { problemOfDay } from '../signing/paper-days.ts';
