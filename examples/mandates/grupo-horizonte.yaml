@@ -19,13 +19,14 @@ companies:
       - { cpf: 900.000.312-16, name: Paulo Viana, email: paulo@horizonte.example, role: diretor }
     rules:
       - { power: "*", template: em-conjunto, with: { administradores: diretor, quantos: 2 } }
+      - { power: [sign_guarantee, sell_real_estate, encumber_real_estate], require: [{ diretor: 2 }] }
 
   - cnpj: 11.222.442/0001-07
     name: Horizonte Logística Ltda
     instruments:
       - { id: contrato, kind: contrato_social, title: 5ª alteração, issued: 2024-02-01, registry: JUCESP 123.456/24-1 }
       # Adding `revokedAt` here ends the powers of both Tiago and Vera.
-      - { id: proc-tiago, kind: procuracao, issued: 2025-01-10, until: 2099-12-31 }
+      - { id: proc-tiago, kind: procuracao, issued: 2025-01-10, until: 2099-12-31, powers: [open_account, sign_credit_contract, issue_credit_note] }
       - { id: subst-vera, kind: substabelecimento, issued: 2025-03-05, delegatedFrom: proc-tiago }
     people:
       # It signs through its own mandate, above.
@@ -50,6 +51,7 @@ companies:
         text: Até R$ 1.000.000,00, a sociedade é representada por um administrador ou por um procurador, exceto na venda de imóveis.
       - { power: "*", needs: [reuniao], signers: [{ sócio: { weight: majority } }] }
       - { power: sign_guarantee, forbid: true }
+      - { power: encumber_real_estate, forbid: true, unless: [reuniao] }
     facts:
       reuniao: aprovação em reunião de sócios
     approvals:

@@ -10,6 +10,8 @@ companies:
       - { cpf: 900.000.312-16, name: Paulo Viana, email: paulo@horizonte.example, role: diretor }
     rules:
       - { power: "*", allow: [{ diretor: 2 }] }
+      # The by-laws say that the same directors sign these too.
+      - { power: [sign_guarantee, sell_real_estate, encumber_real_estate], allow: [{ diretor: 2 }] }
 
   - cnpj: 11.222.442/0001-07
     name: Horizonte Logística Ltda

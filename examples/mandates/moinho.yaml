@@ -10,5 +10,6 @@ companies:
     rules:
       - { power: "*", allow: [{ administrador: 1 }] }
       - { power: [sell_real_estate, encumber_real_estate], require: [{ sócio: all }] }
+      - { power: sign_guarantee, forbid: true }
 people:
   - { cpf: 900.000.301-63, name: Helena Prado, email: helena@moinho.example, born: 1975-03-02, maritalStatus: single }

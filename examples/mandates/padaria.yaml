@@ -13,3 +13,5 @@ companies:
       - { power: "*", allow: [{ diretor: 1 }] }
       # Acima de R$ 50.000,00, assinam dois diretores, ou um diretor e um procurador.
       - { power: "*", above: "50000.00", require: [{ diretor: 2 }, { diretor: 1, procurador: 1 }] }
+      # Garantias a terceiros e negócios com imóveis são vedados.
+      - { power: [sign_guarantee, sell_real_estate, encumber_real_estate], forbid: true }

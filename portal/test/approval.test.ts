@@ -15,6 +15,7 @@ it('warns once of an ended term, with its act, day and remedy, and keeps remarks
   ];
 
   expect(sortFindings({ findings, names })).toEqual({
+    doubts: [],
     warnings: [
       expect.stringMatching(/^Contratar crédito · depois de 31\/12\/2025: O mandato terminou.*Lance a ata/),
     ],

@@ -1,5 +1,6 @@
 import { expect } from 'vitest';
 import type { MandateCompany } from '../../src/client/openapi.ts';
+import { doubtsOf } from '../../src/mandates/doubts/find-doubts.ts';
 import { checkEntry } from '../../src/mandates/model/check.ts';
 import { mandateOf } from '../../src/mandates/model/powers.ts';
 import { caseFor, caseOf } from '../../src/mandates/model/quorum-case.ts';
@@ -33,6 +34,7 @@ import {
 import {
   openQuestions,
   unmentionedActs,
+  withGeneralSigners,
   withLegalDefault,
 } from '../src/pages/companies/editor/open-questions.ts';
 import {
@@ -43,7 +45,6 @@ import {
   newRow,
   type Row,
   rowsIn,
-  withValue,
 } from '../src/pages/companies/editor/rows.ts';
 
 /** Types papers into the portal's forms, and asks the engine who may sign. */
@@ -100,9 +101,8 @@ export const enterByLaws = ({ kind = 'contrato_social', people, rules, answer }:
     }
 
   for (const question of unmentionedActs(recordOf(form), form, offered)) {
-    const paper = rowsIn(form.values, 'instruments')[0] as Row;
     if (answer === 'silent') form = withLegalDefault(form, question);
-    if (answer === 'allowed') form = withInstrument(form, paper, withValue(paper, question.name, answer));
+    if (answer === 'allowed') form = withGeneralSigners(form, question);
   }
   return submitted(form);
 };
@@ -160,6 +160,7 @@ export const signersOf = (
   expect(issues).toEqual([]);
   const content = entry?.content as Company;
   expect(companyWarnings(content, new Date(now))).toEqual([]);
+  expect(doubtsOf({ content, version: 1 })).toEqual([]);
 
   const nameOf = (id: string): string => content.people?.find(({ cpf }) => cpf === id)?.name ?? id;
   const open = caseOf(mandateOf({ content, version: 1 }), now, nameOf);

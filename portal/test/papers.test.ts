@@ -172,7 +172,13 @@ it('preselects no role, kind of clause, act, count or approval', () => {
 it('adds a procuração to a record with signers in that spelling, where general powers give only administration', () => {
   const record = {
     ...enterByLaws(soleOwner).record,
-    rules: [{ power: '*', signers: [{ administrador: 1 }] }],
+    rules: [
+      { power: '*', signers: [{ administrador: 1 }] },
+      {
+        power: ['sign_guarantee', 'sell_real_estate', 'encumber_real_estate'],
+        signers: [{ administrador: 1 }],
+      },
+    ],
   };
   const signers = (typed: Typed) =>
     signersOf(enterGrant(record, 'R', { powers: ['*'], way: 'alone', ...typed }), acts, 200_000, true).join(

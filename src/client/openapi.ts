@@ -3172,6 +3172,29 @@ export type MergedSigningRow = {
   }[];
 };
 
+export type MandateDoubt = {
+  code:
+    | 'acts_unnamed'
+    | 'attorney_unlinked'
+    | 'delegation_unlinked'
+    | 'grant_unbounded'
+    | 'older_rule_remains'
+    | 'partner_left'
+    | 'partner_removed'
+    | 'product_misspelt'
+    | 'role_misspelt'
+    | 'seems_replaced'
+    | 'stricter_allow'
+    | 'term_extended'
+    | 'term_still_in_force'
+    | 'two_readings';
+  field: string;
+  message: string;
+  text: string;
+  confirmation: string;
+  day?: string;
+};
+
 export type CompanyMandate = {
   version: number;
   day: string;
@@ -3202,6 +3225,7 @@ export type CompanyMandate = {
     losesQuorum: boolean;
   }[];
   facts: { id: string; text: string; isOnRecord: boolean }[];
+  doubts?: MandateDoubt[];
   keptAnswers: {
     id: string;
     text: string | null;
@@ -3314,7 +3338,7 @@ export type MandateConversion = {
     isWhole: boolean;
   }[];
   unconverted: { code: string; field: string; message: string }[];
-  openReadings: { code: string; field: string; message: string; confirmation: string }[];
+  openReadings: { code: string; field: string; message: string; text: string; confirmation: string }[];
 };
 
 export type PersonPowers = {
@@ -3420,7 +3444,81 @@ export type MandatePreview = {
     products?: { written: string; alike: string };
     parameters?: string[];
     openOrders?: number;
-    code: string;
+    code:
+      | 'acts_unnamed'
+      | 'attorney_unlinked'
+      | 'delegation_unlinked'
+      | 'grant_unbounded'
+      | 'older_rule_remains'
+      | 'partner_left'
+      | 'partner_removed'
+      | 'product_misspelt'
+      | 'role_misspelt'
+      | 'seems_replaced'
+      | 'stricter_allow'
+      | 'term_extended'
+      | 'term_still_in_force'
+      | 'two_readings'
+      | 'attorney_uncertain'
+      | 'clause_binds'
+      | 'delegation_forbidden'
+      | 'grantors_insufficient'
+      | 'quotas_unassigned'
+      | 'title_unconfirmed'
+      | 'unread_restriction'
+      | 'unread_rule'
+      | 'band_gap'
+      | 'band_open_top'
+      | 'board_gap'
+      | 'capital_incomplete'
+      | 'death_recorded'
+      | 'delegation_undated'
+      | 'empty_group'
+      | 'grant_act_uncovered'
+      | 'grant_act_unusable'
+      | 'grant_amount_uncovered'
+      | 'group_too_small'
+      | 'holder_missing'
+      | 'membership_ends'
+      | 'nobody_eligible'
+      | 'person_in_no_group'
+      | 'product_similar'
+      | 'prohibition_binds_all'
+      | 'quorum_ends'
+      | 'require_unmet'
+      | 'reservation_ends'
+      | 'restriction_kept'
+      | 'role_not_held'
+      | 'role_not_named'
+      | 'rule_ended'
+      | 'rule_ends'
+      | 'term_ended'
+      | 'term_limited'
+      | 'unsatisfiable_alternative'
+      | 'unsatisfiable_rule'
+      | 'allow_adds_nobody'
+      | 'attorney_term_kept'
+      | 'band_overlap'
+      | 'erased_left_out'
+      | 'erased_returns'
+      | 'fewer_signers'
+      | 'grant_remains'
+      | 'grant_revoked'
+      | 'grantors_missing'
+      | 'mandatory_fills_place'
+      | 'redundant_alternative'
+      | 'area_id_similar'
+      | 'branch_not_amended'
+      | 'deadline_above_maximum'
+      | 'not_fully_checked'
+      | 'not_in_force'
+      | 'open_orders_unchanged'
+      | 'replaces_source'
+      | 'setting_without_effect'
+      | 'source_unavailable';
+    confirmation?: string;
+    isConfirmed?: boolean;
+    text?: string;
     field: string;
     power?: string;
     powers?: string[];
@@ -5551,7 +5649,10 @@ export type Api = {
   'GET /v1/mandates/colleagues': { answer: Colleagues };
   'POST /v1/mandates/changes/{changeId}/owner': { body: { owner: string }; answer: MandateChangeSummary };
   'GET /v1/mandates/changes/{changeId}': { answer: MandateChange };
-  'POST /v1/mandates/changes/{changeId}/approve': { body: { digest: string }; answer: MandateChangeSummary };
+  'POST /v1/mandates/changes/{changeId}/approve': {
+    body: { digest: string; confirmedReadings?: Record<string, string[]> };
+    answer: MandateChangeSummary;
+  };
   'POST /v1/mandates/changes/{changeId}/reject': { body: { reason: string }; answer: MandateChangeSummary };
   'POST /v1/mandates/approvals/{approvalId}/revoke': { answer: { id: string } };
   'GET /v1/reviews/ceilings': { answer: { items: ReviewCeiling[] } };

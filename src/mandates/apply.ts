@@ -9,14 +9,18 @@ import type { SuppressionDeps } from '../platform/privacy/suppressions.ts';
 import type { Store } from '../platform/store/store.ts';
 import { newId } from '../shared/ids.ts';
 import { valueAt } from '../shared/json-pointer.ts';
-import { recordWarnings } from './conversion/open-readings.ts';
+import { withoutDoubted } from './doubts/doubted-notes.ts';
+import { ownDoubtsOf } from './doubts/find-doubts.ts';
+import { loweredBoards } from './doubts/open-readings.ts';
+import { type StagedDoubt, stagedDoubts } from './doubts/staged-doubts.ts';
 import { mandatesPlace, screenEntry } from './erasure/erased-returns.ts';
 import { type FileIssue, fieldOf, type RawEntry } from './file/read.ts';
 import { areaWarnings } from './model/area-warnings.ts';
 import { checkEntry, documentsUsed, type KeyUse, keysUsed, unknownKey } from './model/check.ts';
 import { instructionsOf } from './model/incoming.ts';
 import { withBuiltIn } from './model/reference-data.ts';
-import type { Issue, Kind } from './model/schema.ts';
+import type { Company, Issue, Kind } from './model/schema.ts';
+import { companyWarnings } from './model/warnings.ts';
 import { type DocumentFacts, inspectDocument, maxDocumentBytes, putContent } from './store/documents.ts';
 import { keepingFormerHolders, type Provenance, readStoredCatalog, rowOf } from './store/records.ts';
 import {
@@ -54,7 +58,14 @@ export type ApplyOptions<Preview> = {
 };
 
 export type ApplyResult<Preview> =
-  | { ok: true; counts: Partial<Record<Kind, Counts>>; warnings: FileIssue[]; preview: Preview | undefined }
+  | {
+      ok: true;
+      counts: Partial<Record<Kind, Counts>>;
+      warnings: FileIssue[];
+      doubts: StagedDoubt[];
+      doubtCount: number;
+      preview: Preview | undefined;
+    }
   | { ok: false; errors: FileIssue[]; errorCount: number };
 
 /**
@@ -116,7 +127,7 @@ export const applyEntries = async <Preview>(
     if (entry.kind === 'powers' || entry.kind === 'platforms' || entry.kind === 'signatureMethods')
       known[entry.kind].push(entry.content);
     if (entry.kind === 'companies' && warnings.length < maxWarnings)
-      warnings.push(...(await recordWarnings(entry.content, setting)).map(located));
+      warnings.push(...notesOn(entry.content, raw, setting.now));
     if (entry.kind === 'areas') {
       warnings.push(...areaWarnings(entry.content).map(located));
     }
@@ -160,8 +171,12 @@ export const applyEntries = async <Preview>(
     ...missingKeyNotices(screening.unreadable).map((message) => ({ line: 1, field: '', message })),
   );
   warnings.unshift(...kept.map(({ line, message }) => ({ line, field: '', message })));
-  const preview = await options.preview?.(staging.db);
-  if (options.dryRun) return { ok: true, counts: await stagedCounts(staging.db), warnings, preview };
+  const found = {
+    warnings,
+    ...(await stagedDoubts(staging.db, setting, options)),
+    preview: await options.preview?.(staging.db),
+  };
+  if (options.dryRun) return { ok: true, counts: await stagedCounts(staging.db), ...found };
   for await (const { sha256, path } of stagedFiles(staging.db)) {
     const bytes = await readFile(path);
     const facts = inspectDocument(bytes, path);
@@ -188,7 +203,25 @@ export const applyEntries = async <Preview>(
       );
     await screening.record(tx, mandatesPlace);
   };
-  return { ok: true, counts: await commitStaged(staging.db, provenance, beforeCommit), warnings, preview };
+  return { ok: true, counts: await commitStaged(staging.db, provenance, beforeCommit), ...found };
+};
+
+const notesOn = (content: Company, raw: RawEntry, now: Date): FileIssue[] => {
+  const record = { content, version: 0 };
+  const notes = companyWarnings(content, now).map(({ code, path, message }) => ({
+    code,
+    line: raw.lineOf(path),
+    field: fieldOf(path),
+    message: raw.explain?.({ path, message }).message ?? message,
+  }));
+  const doubts =
+    notes.length > 0 ? ownDoubtsOf(record).map(({ code, path }) => ({ code, field: fieldOf(path) })) : [];
+
+  return [...withoutDoubted(notes, doubts), ...loweredBoards(record, now)].map((note) => ({
+    line: 'line' in note ? note.line : raw.line,
+    field: note.field,
+    message: note.message,
+  }));
 };
 
 const readDocument = async (

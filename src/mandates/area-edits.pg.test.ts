@@ -204,11 +204,7 @@ describe('a stored edit', () => {
     ]);
   });
 
-  it('names an area that was removed or renamed in the file, until it is closed', async () => {
-    const renamed = { areas: [area, { id: 'EVEN', name: 'Outra' }] };
-    expect((await desk.apply(renamed)).stderr).toContain('not in this file stay active: ODD. To close one');
-
-    await desk.apply({ areas: [{ id: 'ODD', name: 'Outra', active: false }] });
-    expect((await desk.apply(renamed)).stderr).toBe('');
+  it('says nothing about the stored areas that a file leaves out', async () => {
+    expect((await desk.apply({ areas: [area, { id: 'EVEN', name: 'Outra' }] })).stderr).toBe('');
   });
 });

@@ -3,10 +3,9 @@ import { cnpjNumber, cpfNumber } from '../../test/services/builders/document-num
 import type { Db } from '../platform/postgres/pool.ts';
 import { decideUnhashed, parseInput } from '../quorum/quorum.ts';
 import { checkEntry } from './model/check.ts';
-import { mandateOf } from './model/powers.ts';
+import { mandateAsWritten } from './model/powers.ts';
 import { caseFor, caseOf } from './model/quorum-case.ts';
 import { type Company, companySchema, type Instrument, type Representative } from './model/schema.ts';
-import { companyWarnings } from './model/warnings.ts';
 import { readSheet } from './sheet/sheet.ts';
 import { companyAsKnown } from './store/known-at.ts';
 
@@ -39,7 +38,7 @@ const issuesOf = (record: Company): string[] =>
 const signersAt = (content: Company, at: string, ...holdings: Company[]): string => {
   expect(issuesOf(content)).toEqual([]);
   const stored = new Map(holdings.map((one) => [one.cnpj, { content: one, version: 1 }]));
-  const mandate = mandateOf({ content, version: 1 }, stored);
+  const mandate = mandateAsWritten({ content, version: 1 }, stored);
   const nameOf = (id: string): string =>
     mandate.representatives.find((one) => one.document === id)?.name ?? id;
   const input = caseFor(caseOf(mandate, at, nameOf), { power: 'any', amountCents: 100, channel: 'any' });
@@ -75,12 +74,6 @@ describe('a record with instruments', () => {
       expect(issuesOf(revokedOn(given))).toEqual(['people.0.revokedAt']);
   });
 
-  it('a substabelecimento that names no delegator raises a warning', () => {
-    const instruments = [paper('s', { kind: 'substabelecimento' })];
-    const warnings = companyWarnings(company([attorney('A', { instrument: 's' })], { instruments }));
-    expect(warnings).toMatchObject([{ code: 'delegation_unlinked' }]);
-  });
-
   it("a representative can sign only within their instrument's dates, even if they are recorded as staying in office after their term", () => {
     const instruments = [paper('p', { from: '2026-01-01', until: '2026-06-14' })];
     const stays = { instrument: 'p', until: '2026-03-01', afterTerm: 'stays' } as const;
@@ -109,7 +102,7 @@ describe('a revocation', () => {
     const minutes = [paper('p', { kind: 'ata', revokedAt })];
     expect(around(company([attorney('A')], { instruments: minutes, rules }))).toEqual(['A', 'no_quorum']);
     const content = { ...company([]), instruments, approvals: [{ fact: 'conselho', instrument: 's' }] };
-    expect(mandateOf({ content, version: 1 }).approvals).toMatchObject([{ to: revokedAt }]);
+    expect(mandateAsWritten({ content, version: 1 }).approvals).toMatchObject([{ to: revokedAt }]);
   });
 
   it('a mandatory signer can sign until their last role is revoked', () => {

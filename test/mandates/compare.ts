@@ -2,7 +2,9 @@
  * Runs generated scenarios (stories) on a real order desk, and compares the orders with the reference model
  * after each step.
  */
+
 import { openChangingDesk } from '../services/builders/changing-desk.ts';
+import { confirmedIn } from '../services/builders/confirmed.ts';
 import { eventually, isDecided, isWaiting } from '../services/builders/desk.ts';
 import {
   afterStep,
@@ -96,10 +98,13 @@ const playerOf = (desk: ModelDesk, names: Names) => {
   const { as } = desk;
   const keys = new Map<number, string>();
   const instants = new Map<number, string>();
-  const store = async (records: object): Promise<void> => {
-    await desk.apply(records).catch((error: unknown) => {
-      throw new Refused(String(error));
-    });
+  // The model says how a record decides as it is written.
+  const store = async (records: { companies: object[] }): Promise<void> => {
+    await desk
+      .apply({ ...records, companies: await confirmedIn(desk.db, records.companies) })
+      .catch((error: unknown) => {
+        throw new Refused(String(error));
+      });
   };
   const post = async (path: string, body: object, headers = {}): Promise<View> => {
     const answer = await desk.call('POST', `/v1/orders${path}`, { as, body, headers });

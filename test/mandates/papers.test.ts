@@ -1,7 +1,7 @@
 // @module-tag slow
 // @module-tag extended
 import { expect, test } from 'vitest';
-import { mandateOf } from '../../src/mandates/model/powers.ts';
+import { mandateAsWritten } from '../../src/mandates/model/powers.ts';
 import { caseFor, caseOf } from '../../src/mandates/model/quorum-case.ts';
 import { companySchema } from '../../src/mandates/model/schema.ts';
 import { decideUnhashed, parseInput } from '../../src/quorum/quorum.ts';
@@ -89,7 +89,7 @@ test('random powers of attorney give the same signers as the reference model', (
   for (let seed = 0; seed < 150; seed += 1) {
     const stored = { P: companyOf(seed) };
     const { companies } = recordsFor(names, stored, ['P']) as { companies: unknown[] };
-    const mandate = mandateOf({ content: companySchema.parse(companies[0]), version: 1 });
+    const mandate = mandateAsWritten({ content: companySchema.parse(companies[0]), version: 1 });
     const open = caseOf(mandate, `${names.day}T15:00:00Z`, names.letterOf);
     const question = {
       world: mandatesAt(stored, 0),

@@ -1,7 +1,8 @@
 /** Builders of small company records, and who may sign under them, for the tests of the mandate model. */
+import type { Evidence } from '../../src/mandates/doubts/doubt.ts';
 import { checkEntry } from '../../src/mandates/model/check.ts';
 import type { Versioned } from '../../src/mandates/model/holdings.ts';
-import { mandateOf, powersFor } from '../../src/mandates/model/powers.ts';
+import { mandateAsWritten, mandateOf, powersFor } from '../../src/mandates/model/powers.ts';
 import type { ImpliedAct } from '../../src/mandates/model/reading/implied-acts.ts';
 import type { Company, Instrument, MandateRule, Representative } from '../../src/mandates/model/schema.ts';
 import { companyInput } from '../../src/orders/decide/quorum-input.ts';
@@ -69,20 +70,24 @@ export type Order = {
   holding?: Company | undefined;
   isGuarantor?: boolean;
   implied?: ImpliedAct[];
+  /** With this, the record's doubts are open. Without it, the record is read as if they were all confirmed. */
+  doubts?: Partial<Evidence> | undefined;
 };
 
-type Related = Pick<Order, 'headOffice' | 'holding' | 'implied'>;
+type Related = Pick<Order, 'headOffice' | 'holding' | 'implied' | 'doubts'>;
 
 export const nameOfDocument = (document: string): string =>
   names.get(document) ?? `company${document.slice(14)}`;
 
-export const compiled = (content: Company, { headOffice, holding, implied }: Related) => {
+export const compiled = (content: Company, { headOffice, holding, implied, doubts }: Related) => {
   const own: Versioned = {
     content,
     version: 1,
+    evidence: { edits: [], products: [], ...doubts },
     ...(headOffice && { headOffice: { content: headOffice, version: 1 } }),
   };
-  return mandateOf(own, new Map(holding && [[holding.cnpj, { content: holding, version: 1 }]]), implied);
+  const compile = doubts ? mandateOf : mandateAsWritten;
+  return compile(own, new Map(holding && [[holding.cnpj, { content: holding, version: 1 }]]), implied);
 };
 
 /** Compiles a record once, and returns the engine input of any order for it, built as the desk builds it. */

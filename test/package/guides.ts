@@ -3,7 +3,7 @@ export const tutorial = 'docs/start/tutorial.md';
 /** The guides whose first example runs beside `lastro up`. */
 export const guides = Object.entries({
   start: 'installation sandbox',
-  desk: 'amendments archive consorcio customer-codes data-subjects departures desk-api desk-archive erasure individuals integrating legal-holds mandates orders quorum quorum-certificate reports retention terminal two-people',
+  desk: 'amendments archive consorcio customer-codes data-subjects departures desk-api desk-archive doubts erasure individuals integrating legal-holds mandates orders quorum quorum-certificate reports retention terminal two-people',
   data: 'access changes consolidate correcting dashboards features incremental lake ledger load migrate models pipelines pipelines-http quarantine queries recipes sql transforms',
   operations: 'connections identity monitoring own-scheduler recovery schedules upgrading',
   reference: 'library',

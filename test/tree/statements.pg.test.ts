@@ -4,7 +4,12 @@ import { type TestDatabase, testDatabase } from '../services/servers/postgres.ts
 import { codeOf, isTest, isTypeScript, readTree, type SourceFile } from './source-tree.ts';
 
 /** Code whose statements run on another database, or on tables that it creates first. */
-const otherSchemas = ['src/migrate/', 'src/platform/databases/mysql/', 'src/mandates/store/staging.ts'];
+const otherSchemas = [
+  'src/migrate/',
+  'src/platform/databases/mysql/',
+  'src/mandates/store/staging.ts',
+  'src/mandates/doubts/staged-doubts.ts',
+];
 
 const queryCall = /\.query(?:<([^`()]*?)>)?\(\s*(?:`([^`]*)`|'([^'\n]*)'|"([^"\n]*)")\s*[,)]/g;
 

@@ -1,11 +1,21 @@
-import type { Warning } from '../../mandates/mandates.ts';
+import type { DoubtCode, NoteCode } from '../../mandates/mandates.ts';
 import type { Config } from '../../platform/config.ts';
 import { type Finding, ok, warn } from './finding.ts';
 import { checkStoredData } from './stored-data.ts';
 
-const descriptions: Record<Warning['code'], string> = {
+const descriptions: Record<DoubtCode, string> & Partial<Record<NoteCode, string>> = {
+  stricter_allow: 'a stricter "allow" takes nobody away',
+  older_rule_remains: 'an amendment leaves an older rule in force',
   two_readings: 'a stricter reading would take signers away',
   seems_replaced: 'a later instrument seems to replace somebody',
+  role_misspelt: 'a misspelt role is not counted',
+  term_still_in_force: 'a shortened term is still extended',
+  term_extended: 'a past term was extended without a new paper',
+  partner_left: 'a partner left without a successor',
+  partner_removed: "a partner's entry was deleted",
+  grant_unbounded: 'a procuração names no acts',
+  acts_unnamed: 'only general powers cover guarantees or real estate',
+  product_misspelt: 'a restriction is for a misspelt product',
   attorney_uncertain: 'an attorney signs only after a review',
   term_limited: 'the by-laws cut a procuração short',
   holder_missing: 'nobody holds a procuração that has rules',
@@ -25,12 +35,10 @@ const descriptions: Record<Warning['code'], string> = {
   role_not_held: 'nobody has a role that a rule names',
 };
 
-/**
- * Returns the max number of companies to list under a mandate warning. Warnings about unused or unfilled
- * roles are common, so their list is truncated. Other warnings affect order decisions, so every company is
- * listed.
- */
-const maxNamedFor = (code: string): number => (code.startsWith('role_') ? 20 : Number.POSITIVE_INFINITY);
+/** These are common, so their lists are cut short. For the others, every company is named. */
+const common = ['role_not_named', 'role_not_held', 'acts_unnamed'];
+
+const maxNamedFor = (code: string): number => (common.includes(code) ? 20 : Number.POSITIVE_INFINITY);
 
 /**
  * The `lastro doctor` check that lists the companies and areas whose stored records have warnings, such as a rule that
@@ -55,6 +63,6 @@ export const checkMandates = (config: Config): Promise<Finding> =>
     });
     return warn(
       [...lines, ...ofAreas].join('; '),
-      'For details, run `lastro mandates export | lastro mandates apply - --dry-run`; see "Warnings" in docs/reference/mandates-file.md.',
+      'For details, run `lastro mandates show CNPJ`, or `lastro mandates export | lastro mandates apply - --dry-run`; see docs/desk/doubts.md.',
     );
   });

@@ -3,9 +3,11 @@ import {
   type ChangedPowers,
   changedPowers,
   changedPowersText,
+  companyDoubtsText,
   daySchema,
   loadInstalledRelease,
   parseOption,
+  storedDoubts,
 } from '../../mandates/mandates.ts';
 import { type ForecastOrder, forecastUpgrade, type UpgradeEffect } from '../../orders/orders.ts';
 import { type CliContext, write } from '../../platform/cli/context.ts';
@@ -106,6 +108,7 @@ export const checkUpgradeCommand = async (
 
   const companies: ChangedPowers[] | null =
     installed && (await collect(changedPowers(db, installed, context.signal), print, changedPowersText));
+  const doubts = await collect(storedDoubts(db, context.signal), print, companyDoubtsText);
   const orders = schema.has('archived_orders')
     ? await withRehearsal({ config: context.config, postgres: async () => db }, (deps) =>
         collect(forecastUpgrade(deps, since, context.signal), print, orderText),
@@ -127,9 +130,9 @@ export const checkUpgradeCommand = async (
   const isWhole = gaps.length === 0;
   if (!isWhole) context.setExitCode(1);
 
-  const result = { from: installed?.version ?? null, to: version, companies, orders, isWhole };
+  const result = { from: installed?.version ?? null, to: version, companies, doubts, orders, isWhole };
   if (json) await write(context.stdout, `${JSON.stringify(result)}\n`);
   await print(
-    `Companies with other signers: ${companies?.length ?? 'not checked'}. Orders concerned: ${orders?.length ?? 'not checked'}. Nothing was changed.`,
+    `Companies with other signers: ${companies?.length ?? 'not checked'}. Companies with doubts: ${doubts.length}. Orders concerned: ${orders?.length ?? 'not checked'}. Nothing was changed.`,
   );
 };

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
 import { checkEntry } from '../model/check.ts';
-import { mandateOf } from '../model/powers.ts';
+import { mandateAsWritten } from '../model/powers.ts';
 import { caseOf, openIds } from '../model/quorum-case.ts';
 import type { Company } from '../model/schema.ts';
 import { readHoldings } from '../store/records.ts';
@@ -35,7 +35,7 @@ const company = (n: number, people: object[], rules: object[], more: object = {}
 const compiled = async (own: Company, others: readonly Company[] = [], idOf = openIds()) => {
   const stored = new Map([own, ...others].map((content) => [content.cnpj, { content, version: 1 }]));
   const root = { content: own, version: 1 };
-  const mandate = mandateOf(root, await readHoldings(root, async (cnpj) => stored.get(cnpj) ?? null));
+  const mandate = mandateAsWritten(root, await readHoldings(root, async (cnpj) => stored.get(cnpj) ?? null));
   return { input: caseOf(mandate, now, idOf), ...namesOf([mandate], idOf) };
 };
 

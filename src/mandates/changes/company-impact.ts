@@ -7,10 +7,12 @@ import { namedPowers } from '../analysis/acts.ts';
 import { analyse } from '../analysis/analyse.ts';
 import { unknownImpact } from '../analysis/impact.ts';
 import { mergeRows, withActsListed } from '../analysis/merge.ts';
+import { withoutDoubted } from '../doubts/doubted-notes.ts';
+import { withEvidence } from '../doubts/evidence.ts';
 import { fieldOf } from '../file/read.ts';
 import { entriesInForce } from '../model/holdings.ts';
 import { termOf } from '../model/instruments.ts';
-import { type Mandate, mandateOf, type Versioned } from '../model/powers.ts';
+import { type Mandate, mandateAsWritten, mandateOf } from '../model/powers.ts';
 import { caseOf, openIds } from '../model/quorum-case.ts';
 import { impliedActsOf } from '../model/reading/implied-acts.ts';
 import { withBuiltIn } from '../model/reference-data.ts';
@@ -22,7 +24,6 @@ import { readInForce, readRepresentedNames } from '../store/history.ts';
 import { readHoldings, readOwnOrHeadOffice, readStoredCatalog, readVersionAt } from '../store/records.ts';
 import { namesOf, withNames } from '../view/company.ts';
 import { ruleName } from '../view/ends.ts';
-import { amendmentFindings } from './amendment-findings.ts';
 import { departuresOf } from './departures.ts';
 import {
   endedTermFindings,
@@ -30,10 +31,11 @@ import {
   lintFindings,
   type Versions,
   withActsAndDay,
+  withoutDepartures,
 } from './findings.ts';
 import { grantFindings } from './grant-findings.ts';
 import type { Compared, ServedPowers } from './in-force.ts';
-import { readingFindings } from './reading-findings.ts';
+import { type CompanyChange, readingFindings } from './reading-findings.ts';
 import { ruleAdvice } from './rule-advice.ts';
 import type { Preview } from './schema.ts';
 
@@ -44,12 +46,7 @@ export type CompanyImpact = Omit<
   'kind' | 'key' | 'name' | 'basedOn' | 'differences' | keyof Compared
 >;
 
-type Change = {
-  before: Company | null;
-  served: ServedPowers | undefined;
-  after: Company;
-  proposed: ReadonlyMap<string, Versioned>;
-};
+type Change = CompanyChange & { served: ServedPowers | undefined };
 
 type Context = { db: Db; caller: string; at: Date; catalog: ReturnType<typeof withBuiltIn> };
 
@@ -81,24 +78,36 @@ const withAccess = (mandate: Mandate, { people = [] }: Company, channels: string
   ),
 });
 
-/** Compiles the mandate in force and the proposed one. */
-const compileBoth = async ({ db, at, catalog }: Context, { before, served, after, proposed }: Change) => {
+/** Compiles the mandate in force and the proposed one as they are written, and the latter also with its doubts. */
+const compileBoth = async (
+  { db, at, catalog }: Context,
+  { before, served, after, proposed, pending }: Change,
+) => {
   const stored = (cnpj: string) => readVersionAt(db, cnpj, null);
   const channels = catalog.platforms.flatMap(({ key, requiresAccess }) => (requiresAccess ? [key] : []));
-  const compiled = async (company: Company | null, read: typeof stored): Promise<Mandate> => {
+  const compiled = async (
+    company: Company | null,
+    read: typeof stored,
+    compile = mandateAsWritten,
+  ): Promise<Mandate> => {
     const given = company && { content: company, version: 0 };
-    const found =
-      given &&
-      (await readOwnOrHeadOffice(company.cnpj, async (cnpj) =>
-        readInForce(db, cnpj === company.cnpj ? given : await read(cnpj), at),
-      ));
+    const readOwn = async (cnpj: string) =>
+      readInForce(db, cnpj === company?.cnpj ? given : await read(cnpj), at);
+    const examined =
+      (readOne: typeof stored): typeof stored =>
+      async (cnpj) => {
+        const record = await readOne(cnpj);
+        const basedOn = cnpj === after.cnpj ? pending.basedOn : undefined;
+        return record && compile === mandateOf ? withEvidence(db, record, { ...pending, basedOn }) : record;
+      };
+    const found = given && (await readOwnOrHeadOffice(company.cnpj, examined(readOwn)));
     const own =
       found && found.content.active !== false
         ? found
         : { content: { cnpj: after.cnpj, name: after.name }, version: 0 };
-    const records = await withDeaths(db, { own, holdings: await readHoldings(own, read) });
+    const records = await withDeaths(db, { own, holdings: await readHoldings(own, examined(read)) });
     const mandate = await yieldAfter(() =>
-      mandateOf(records.own, records.holdings, impliedActsOf(catalog.powers)),
+      compile(records.own, records.holdings, impliedActsOf(catalog.powers)),
     );
     return withAccess(mandate, entriesInForce(own), channels);
   };
@@ -109,8 +118,8 @@ const compileBoth = async ({ db, at, catalog }: Context, { before, served, after
   const inForce =
     before ?? (served ? null : ((await readOwnOrHeadOffice(after.cnpj, others))?.content ?? null));
   const old = { ...(await compiled(inForce, stored)), ...served };
-  const next = await compiled(after, async (cnpj) => proposed.get(cnpj) ?? stored(cnpj));
-  return { old, next };
+  const changed: typeof stored = async (cnpj) => proposed.get(cnpj) ?? stored(cnpj);
+  return { old, next: await compiled(after, changed), withDoubts: () => compiled(after, changed, mandateOf) };
 };
 
 const findingsOf = async (
@@ -127,14 +136,17 @@ const findingsOf = async (
     ...warnings
       .filter(({ code }) => code !== 'role_not_held')
       .map(({ path, ...warning }) => ({ severity: 'warning' as const, field: fieldOf(path), ...warning })),
-    ...(await grantFindings(change, { caller, input: versions.after.input, idOf, powers })),
+    ...(await grantFindings(change, { caller, input: versions.after.input, idOf })),
     ...(await ruleAdvice(versions, caller, at)),
-    ...(await amendmentFindings(change, at)),
-    ...(await readingFindings(db, change, { powers: catalog.powers, now: at, caller })),
     ...(await endingFindings(versions, caller, powers)),
     ...(await lintFindings(versions, caller, nameOf)),
   ];
-  return withActsAndDay(after, [...findings, ...endedTermFindings(after, findings, at)], at);
+  const readings = await readingFindings(db, change, { powers: catalog.powers, now: at, caller });
+  const notes = withoutDoubted(
+    [...withoutDepartures(versions, findings, at), ...endedTermFindings(after, findings, at)],
+    readings,
+  );
+  return [...readings, ...withActsAndDay(after, notes, at)];
 };
 
 const namesFor = async (
@@ -182,7 +194,7 @@ export const companyImpact = async (
   const { before, served, after } = change;
   const catalog = withBuiltIn(await readStoredCatalog(db));
   const context = { db, caller, at, catalog };
-  const { old, next } = await compileBoth(context, change);
+  const { old, next, withDoubts } = await compileBoth(context, change);
   const idOf = openIds();
   const input = caseOf(next, at.toISOString(), idOf);
   const earlier = caseOf(old, at.toISOString(), idOf);
@@ -205,7 +217,8 @@ export const companyImpact = async (
   const impact = compared ?? unknownImpact(input);
   const { acts = [], from = null, mayGain = [] } = impact.omitted ?? {};
 
-  const table = await analyse(caller, 'overview', { input, approvals: next.approvals, ends: [] });
+  const decided = only === 'signers' ? input : caseOf(await withDoubts(), at.toISOString(), idOf);
+  const table = await analyse(caller, 'overview', { input: decided, approvals: next.approvals, ends: [] });
   const notAnalysed = { acts, from: dayOf(from), mayGain: mayGain.map(nameOf), signing: !table?.isWhole };
 
   return {

@@ -15,6 +15,7 @@ import {
   summaryColumns,
   summaryOf,
 } from './changes.ts';
+import { type Confirmations, withConfirmations } from './confirm.ts';
 import { readCorrectedOrders, withOrders } from './corrected-orders.ts';
 import { peopleWithNewAddress } from './new-addresses.ts';
 import { loosenedAreas } from './preview.ts';
@@ -52,14 +53,14 @@ const decide = async (
 
 /**
  * Approves and activates a change. The approver must be a person other than the author, and must send the
- * `digest` of the change they saw.
+ * `digest` of the change they saw. They can confirm the doubts that it leaves.
  * @throws Problem `not-found`, `forbidden`, `second-person-required`; `conflict` if it is decided or outdated
  */
 export const approveChange = async (
   deps: ChangeDeps,
   caller: Caller,
   id: string,
-  digest: string,
+  { digest, confirmedReadings = {} }: { digest: string; confirmedReadings?: Confirmations | undefined },
 ): Promise<ChangeSummary> => {
   const { principal, requestId } = caller;
   requirePerson(principal, 'approve a change to mandates');
@@ -70,7 +71,7 @@ export const approveChange = async (
   const loosened = await loosenedAreas(deps, proposed);
   const corrected = await readCorrectedOrders(deps.findAffectedOrders, proposed);
   return transaction(db, async (tx) => {
-    const { summary, records, document, ...change } = await loadPending(tx, principal, id);
+    const { summary, records: seen, document, ...change } = await loadPending(tx, principal, id);
     await requireSecondPerson(tx, principal, summary.author.id, 'The author of a change cannot approve it.');
     for (const contributor of summary.contributors)
       await requireSecondPerson(
@@ -91,6 +92,10 @@ export const approveChange = async (
         'The digest does not match this change. Retrieve the change and send its digest.',
       );
     const at = clock();
+    const records = await withConfirmations(tx, seen, confirmedReadings, {
+      now: at,
+      caller: principal.subject,
+    });
     const provenance = {
       id,
       at,

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { companyWithAttorneys } from '../../../test/mandates/many-attorneys.ts';
-import { mandateOf } from '../model/powers.ts';
+import { mandateAsWritten } from '../model/powers.ts';
 import { caseOf, openIds } from '../model/quorum-case.ts';
 import { companySchema } from '../model/schema.ts';
 import { endedTermFindings, endingFindings, lintFindings, withActsAndDay } from './findings.ts';
@@ -10,7 +10,7 @@ const loan = 'sign_credit_contract';
 
 const versionOf = (record: object) => {
   const company = companySchema.parse(record);
-  const mandate = mandateOf({ content: company, version: 0 });
+  const mandate = mandateAsWritten({ content: company, version: 0 });
   return { company, mandate, input: caseOf(mandate, now.toISOString(), openIds()) };
 };
 

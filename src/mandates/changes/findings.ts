@@ -1,5 +1,6 @@
 import type { QuorumInput } from '../../quorum/contract.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
+import { canonicalJson } from '../../shared/canonical-json.ts';
 import { namedPowers } from '../analysis/acts.ts';
 import { analyse } from '../analysis/analyse.ts';
 import { instantsOf } from '../analysis/impact.ts';
@@ -9,9 +10,11 @@ import { fieldOf } from '../file/read.ts';
 import { holds } from '../model/groups.ts';
 import { type Dated, termOf } from '../model/instruments.ts';
 import { type Mandate, originAt } from '../model/powers.ts';
+import { namedRoles } from '../model/role-spellings.ts';
 import { type Company, documentOf, type Path } from '../model/schema.ts';
-import { findingKey, namedRoles } from '../model/warnings.ts';
+import { findingKey } from '../model/warnings.ts';
 import { endsOf, lastDayOf, restrictionStartsOf, statesOf } from '../view/ends.ts';
+import { shortStaffedRules } from '../view/short-staffed.ts';
 import type { Preview } from './schema.ts';
 
 /** The findings about rules that cannot be met, now or soon, and the acts and day that any finding concerns. */
@@ -119,11 +122,27 @@ export const endingFindings = async (
 
 const isAbout = ({ field }: Finding, entry: string): boolean => field.startsWith(entry);
 
+const isUnmet = ({ code }: Finding): boolean =>
+  [...vacancies, 'unsatisfiable_rule', 'require_unmet'].includes(code);
+
+/** Leaves out that a stored rule lacks people after a departure. The record is right, and the work list has the task. */
+export const withoutDepartures = (
+  { before, after }: Versions,
+  findings: readonly Finding[],
+  now: Date,
+): Finding[] => {
+  const { rules = [] } = after.company;
+  const stored = new Set(before?.company.rules?.map((rule) => canonicalJson(rule)));
+  const fields = shortStaffedRules(after.company, now)
+    .filter((position) => stored.has(canonicalJson(rules[position])))
+    .map((position) => fieldOf(['rules', position]));
+
+  return findings.filter((one) => !isUnmet(one) || !fields.some((field) => isAbout(one, field)));
+};
+
 /** Adds the cause for each rule that nobody can meet because the terms of office on record have ended. */
 export const endedTermFindings = (company: Company, findings: readonly Finding[], now: Date): Finding[] => {
-  const unmet = findings.filter(({ code }) =>
-    [...vacancies, 'unsatisfiable_rule', 'require_unmet'].includes(code),
-  );
+  const unmet = findings.filter(isUnmet);
   if (unmet.length === 0) return [];
 
   const states = statesOf(company, now).people;

@@ -1,7 +1,8 @@
 import { expect, it } from 'vitest';
 import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
+import { doubtsOf } from '../doubts/find-doubts.ts';
 import { checkEntry } from '../model/check.ts';
-import { mandateOf } from '../model/powers.ts';
+import { mandateAsWritten } from '../model/powers.ts';
 import { caseOf, openIds } from '../model/quorum-case.ts';
 import type { Company } from '../model/schema.ts';
 import { grantFindings } from './grant-findings.ts';
@@ -28,19 +29,18 @@ const companyWith = (paper: object, ...own: object[]): Company =>
 
 const codesOf = async (before: Company | null, after: Company): Promise<string[]> => {
   const idOf = openIds();
-  const input = caseOf(mandateOf({ content: after, version: 1 }), '2026-06-15T12:00:00Z', idOf);
-  return (await grantFindings({ before, after }, { caller: '', input, idOf, powers })).map(
-    ({ code, power }) => (power ? `${code} ${power}` : code),
+  const input = caseOf(mandateAsWritten({ content: after, version: 1 }), '2026-06-15T12:00:00Z', idOf);
+  return (await grantFindings({ before, after }, { caller: '', input, idOf })).map(({ code, power }) =>
+    power ? `${code} ${power}` : code,
   );
 };
 
 it.each<[object, string[]]>([
   [{ until: '2027-01-10', grantedBy: [ana, bia] }, []],
-  [{ grantedBy: [ana, bia] }, ['grant_open_ended']],
+  [{ grantedBy: [ana, bia] }, []],
   [{ until: '2027-01-10', grantedBy: [ana] }, ['grantors_insufficient']],
   [{ until: '2027-01-10', grantedBy: [ana, cpfNumber(9)] }, ['grantors_insufficient']],
   [{ until: '2027-01-10' }, ['grantors_missing']],
-  [{ until: '2027-01-10', grantedBy: [ana, bia], powers: undefined }, ['grant_unbounded']],
   [{ powers: [] }, []],
 ])('tells the approver about a new procuração with %j', async (paper, codes) => {
   expect(await codesOf(null, companyWith(paper))).toEqual(codes);
@@ -49,10 +49,6 @@ it.each<[object, string[]]>([
 it('says nothing about a procuração that is already on record', async () => {
   const company = companyWith({ powers: undefined });
   expect(await codesOf(company, company)).toEqual([]);
-});
-
-it('tells the approver when a change removes the acts of a procuração', async () => {
-  expect(await codesOf(companyWith({}), companyWith({ powers: undefined }))).toEqual(['grant_unbounded']);
 });
 
 const repeated = { power: 'open_account', upTo: '100.00' };
@@ -64,7 +60,6 @@ it.each<[object, object, string[]]>([
   [{ upTo: '100.01' }, repeated, ['grant_amount_uncovered open_account']],
   [{ upTo: undefined }, repeated, ['grant_amount_uncovered open_account']],
   [{ powers: undefined }, repeated, ['grant_act_uncovered']],
-  [{ powers: undefined }, { power: '*' }, ['grant_unbounded']],
   [{ upTo: '50.00' }, repeated, []],
   [{ powers: both, upTo: '900.00' }, { power: '*' }, []],
 ])('compares a procuração that is corrected to %j with its rule %j', async (correction, rule, codes) => {
@@ -84,20 +79,28 @@ const general = { until: '2027-01-10', grantedBy: [ana, bia], powers: undefined 
 const butSales = { power: '*', exceptPowers: ['sell_real_estate'] };
 const noGuarantees = { power: 'sign_guarantee', signers: undefined, forbid: true, binds: 'holders' };
 
-it.each<[object[], string[]]>([
-  [[{ power: '*' }], ['grant_general']],
-  [[butSales, noGuarantees], ['grant_general']],
-  [[butSales, noGuarantees, { power: 'sign_credit_contract' }], []],
-  [[{ power: '*', exceptPowers: powers.slice(1) }], []],
-])('warns once if the rules %j give an act that needs express powers, unnamed', async (rules, codes) => {
-  const company = companyWith(general, ...rules);
+const doubtfulActs = (content: Company): string[] =>
+  doubtsOf({ content, version: 1 })
+    .filter(({ code }) => code === 'grant_unbounded')
+    .flatMap(({ waits }) => waits.flatMap((wait) => (wait.kind === 'holders' && wait.powers) || []));
 
-  expect(await codesOf(null, company)).toEqual(codes);
-  expect(await codesOf(company, company)).toEqual([]);
+const [loans, mortgage] = [['sign_credit_contract', 'issue_credit_note'], 'encumber_real_estate'];
+
+it.each<[object[], string[]]>([
+  [[], [...loans, 'sign_guarantee', 'sell_real_estate', mortgage]],
+  [[{ power: '*' }], [...loans, 'sign_guarantee', 'sell_real_estate', mortgage]],
+  [
+    [butSales, noGuarantees],
+    [...loans, mortgage],
+  ],
+  [[butSales, noGuarantees, { power: ['sign_credit_contract', mortgage] }], []],
+  [[{ power: '*', exceptPowers: [...powers.slice(1), mortgage] }], []],
+])('the acts that need express powers are in doubt if the rules %j give them unnamed', (rules, acts) => {
+  expect(doubtfulActs(companyWith(general, ...rules))).toEqual(acts);
 });
 
-it('takes the acts in "powers" as named', async () => {
-  expect(await codesOf(null, companyWith({ ...general, powers }, { power: '*' }))).toEqual([]);
+it('takes the acts in "powers" as named', () => {
+  expect(doubtfulActs(companyWith({ ...general, powers }, { power: '*' }))).toEqual([]);
 });
 
 const document = `sha256:${'a'.repeat(64)}`;

@@ -4,7 +4,7 @@ import { analyse } from '../analysis/analyse.ts';
 import type { Grant } from '../analysis/grantors.ts';
 import { fieldOf } from '../file/read.ts';
 import { chainOf, isPowerOfAttorney, termOf } from '../model/instruments.ts';
-import { citesPowerOfAttorney, hasPermittingRules, isPermitting } from '../model/papers/attorneys.ts';
+import { citesPowerOfAttorney } from '../model/papers/attorneys.ts';
 import { uncoveredIn } from '../model/papers/uncovered.ts';
 import { type Company, documentOf } from '../model/schema.ts';
 import { notFullyChecked } from './findings.ts';
@@ -16,27 +16,14 @@ type Engine = {
   caller: string;
   input: QuorumInput;
   idOf: (document: string) => string;
-  /** The keys of the installation's acts. */
-  powers: readonly string[];
 };
 
 const advice = {
-  grant_unbounded:
-    'names no acts, so its holders may sign every act that the by-laws open to attorneys; list its acts in "powers", or write "powers: []" if it grants none of them',
-  grant_general:
-    'gives with "*" acts that general terms do not confer (Código Civil, art. 661); unless the paper names them, add to "exceptPowers": ',
-  grant_open_ended: 'has no end date; check that the by-laws allow that, or add "until"',
   grant_revoked:
     'predates the revocation of a holder\'s powers, and gives them powers again; add "revokedAt" if that revocation covers it',
   grantors_missing: 'does not say who granted it; add "grantedBy" to have that checked',
   grantors_insufficient: 'was granted by people who, by the rules on record, may not grant one on their own',
 };
-
-const isOpenEnded = (company: Company, { id }: Instrument): boolean =>
-  (company.people ?? []).some((entry) => entry.instrument === id && !termOf(company, entry).until);
-
-const isUnbounded = (company: Company, { id }: Instrument): boolean =>
-  chainOf(company, id).every((one) => !one.powers && !hasPermittingRules(company, one.id));
 
 /** Whether a holder's power of attorney was revoked after this paper's date, or was entered from the same file and revoked. */
 const predatesRevocation = (
@@ -57,24 +44,6 @@ const predatesRevocation = (
     const isSameFile = document !== undefined && chainOf(before, entry.instrument)[0]?.document === document;
     return isSameFile || (issued !== undefined && Date.parse(endOfDay(issued)) <= Date.parse(revokedAt));
   });
-};
-
-const hasGeneralRule = ({ rules = [] }: Company, { id }: Instrument): boolean =>
-  rules.some((rule) => rule.instrument === id && rule.power === '*' && isPermitting(rule));
-
-/** The gravest acts that general terms do not confer (Código Civil, art. 661). A CCB follows the rules on loans. */
-const expressActs = ['sign_credit_contract', 'sign_guarantee', 'sell_real_estate', 'encumber_real_estate'];
-
-/** Returns the acts that need express powers, and that a procuração gives only through a rule for every act. */
-const unnamedActs = (company: Company, { id }: Instrument): string[] => {
-  if (chainOf(company, id).some(({ powers }) => powers)) return [];
-
-  const own = (company.rules ?? []).filter((rule) => rule.instrument === id && rule.for === undefined);
-  const general = own.filter((rule) => rule.power === '*' && isPermitting(rule));
-  const named = own.flatMap(({ power }) => power);
-  return expressActs.filter(
-    (act) => !named.includes(act) && general.some(({ exceptPowers }) => !exceptPowers?.includes(act)),
-  );
 };
 
 /** Warns about each act or amount that a change leaves granted by a power of attorney, but outside its rules. */
@@ -98,10 +67,10 @@ const uncoveredFindings = ({ before, after }: Change): Preview['findings'] =>
       });
   });
 
-/** Returns what the approver should check about the acts, the term and the grantors of a new or edited procuração. */
+/** Returns what the approver should check about the acts and the grantors of a new or edited procuração. */
 export const grantFindings = async (
   { before, after }: Change,
-  { caller, input, idOf, powers }: Engine,
+  { caller, input, idOf }: Engine,
 ): Promise<Preview['findings']> => {
   const findings = uncoveredFindings({ before, after });
   const toCheck: { grant: Grant; warn: (code: keyof typeof advice) => void }[] = [];
@@ -110,25 +79,15 @@ export const grantFindings = async (
     if (paper.kind !== 'procuracao' || paper.revokedAt || after.active === false) continue;
     const { id, issued, grantedBy = [] } = paper;
     const old = before?.instruments?.find((one) => one.id === id && one.powers?.length !== 0);
-    const warn = (code: keyof typeof advice, detail = ''): void => {
-      const message = `the procuração "${id}" ${advice[code]}${detail}`;
+    const warn = (code: keyof typeof advice): void => {
+      const message = `the procuração "${id}" ${advice[code]}`;
       findings.push({ severity: 'warning', code, field: fieldOf(['instruments', index]), message });
     };
 
-    const wasUnbounded = before && old?.kind === 'procuracao' && isUnbounded(before, old);
-    const isWidened = old?.powers && !paper.powers && hasGeneralRule(after, paper);
-    const givenBefore = before && old ? unnamedActs(before, old) : [];
-    const unnamed = unnamedActs(after, paper).filter(
-      (act) => powers.includes(act) && !givenBefore.includes(act),
-    );
-    if (isWidened || (isUnbounded(after, paper) && !wasUnbounded)) warn('grant_unbounded');
-    else if (unnamed.length > 0) warn('grant_general', unnamed.join(', '));
-
-    // Nothing depends on the term or the grantors of a paper that grants no act.
+    // Nothing depends on the grantors of a paper that grants no act.
     if (paper.powers?.length === 0) continue;
 
     if (before && !old && predatesRevocation(before, after, paper)) warn('grant_revoked');
-    if (isOpenEnded(after, paper) && !(before && old && isOpenEnded(before, old))) warn('grant_open_ended');
 
     // The engine counts the signatures of people, so it cannot check a company that is named as a grantor.
     const isKnown = old !== undefined && String(old.grantedBy) === String(paper.grantedBy);

@@ -7,12 +7,12 @@ import { statesOf } from '../view/ends.ts';
 import type { Preview } from './schema.ts';
 
 /**
- * Warns if a change keeps signing powers that were probably meant to end.
+ * Warns if a change shortens the term of an individual's attorney, whom `afterTerm` keeps. For a company that is a doubt.
  * The check only compares two versions of a record, so it is cheap enough for large files.
  */
 
 type Finding = Preview['findings'][number];
-type KeptPowerCode = 'term_still_in_force';
+type KeptPowerCode = 'attorney_term_kept';
 
 const warning = (code: KeptPowerCode, field: string, message: string): Finding => ({
   severity: 'warning',
@@ -60,7 +60,7 @@ const shortenedTerms = (company: Company, { old, next }: Pair): Finding[] =>
 
     const effect = afterTerm === 'stays' ? 'still signs' : 'can still sign, with a review,';
     const message = `${entry.name} ${effect} for ${company.name} after ${until}, because the entry has "afterTerm"; if they left office, delete "afterTerm" and any "afterTermUntil"`;
-    return warning('term_still_in_force', field, message);
+    return warning('attorney_term_kept', field, message);
   });
 
 const companyFindings = (before: Company, after: Company, now: Date): Finding[] =>
@@ -71,7 +71,7 @@ export const keptPowerFields = ['afterTerm'];
 
 /** @param before the stored content that the entry replaces */
 export const keptPowerFindings = (before: object | null, { kind, content }: Entry, now: Date): Finding[] => {
-  if (!before) return [];
-  if (kind === 'people') return companyFindings(asCompany(before as Person), asCompany(content), now);
-  return kind === 'companies' ? companyFindings(before as Company, content, now) : [];
+  return before && kind === 'people'
+    ? companyFindings(asCompany(before as Person), asCompany(content), now)
+    : [];
 };

@@ -1,14 +1,18 @@
-// Products have no list to check them against. A rule for a product applies only if an area spells it the same way, so
-// a misspelling on either side switches a prohibition off.
+// A company's restriction for a misspelt product is a doubt. These are the notes about its permissions, about an
+// individual's procurações, and about an area whose product the rules spell differently.
 
 import type { Db } from '../../platform/postgres/pool.ts';
-import { editDistance } from '../../shared/edit-distance.ts';
+import { isAlike } from '../doubts/product-doubts.ts';
 import { type Entry, type Kind, keyOf } from '../model/schema.ts';
 import type { Preview } from './schema.ts';
 
 export type MisspeltProduct = { kind: Kind; key: string; line: number; finding: Preview['findings'][number] };
 
-type Use = { kind: Kind; key: string; line: number; product: string };
+type Use = { kind: Kind; key: string; line: number; product: string; isRestricting: boolean };
+
+/** Matches the prohibitions, requirements and limits that name `$product`. */
+const restrictingPath =
+  '$.** ? (@.products[*] == $product && (exists(@.forbid) || exists(@.require) || exists(@.per) || @.prevails == true))';
 
 const storedSql =
   '(SELECT tipo, chave, conteudo FROM mandatos JOIN versoes_mandato USING (tipo, chave, versao))';
@@ -18,14 +22,6 @@ const usesSql = (records: string): string => `(
   SELECT r.*, named #>> '{}' AS product FROM ${records} r,
     jsonb_path_query(conteudo::jsonb, (CASE tipo WHEN 'areas' THEN '$.product' ELSE '$.**.products[*]' END)::jsonpath) named
   WHERE strpos(conteudo, '"product') > 0 AND jsonb_typeof(named) = 'string')`;
-
-/** Short keys, and keys with different numbers, are alike without being misspelt: `cdc` and `ccb`, `giro1` and `giro2`. */
-const isAlike = (one: string, other: string): boolean => {
-  const allowedEdits = Math.min(2, Math.floor(Math.min(one.length, other.length) / 4));
-  const hasSameDigits = one.replaceAll(/\D/g, '') === other.replaceAll(/\D/g, '');
-
-  return hasSameDigits && editDistance(one.toLowerCase(), other.toLowerCase()) <= allowedEdits;
-};
 
 const findingOf = ({ kind, product }: Use, alike: string): MisspeltProduct['finding'] => ({
   severity: 'warning',
@@ -43,7 +39,8 @@ const findMisspelt = async (db: Db, incoming: string, values: unknown[]): Promis
   // Only a product that the change adds to a record counts, so that two similar products are questioned once.
   // `OFFSET 0` makes PostgreSQL look up each record's stored version, instead of parsing all stored records.
   const { rows: added } = await db.query<Use>(
-    `SELECT DISTINCT ON (tipo = 'areas', product) tipo AS kind, chave AS key, linha AS line, product
+    `SELECT DISTINCT ON (tipo = 'areas', product) tipo AS kind, chave AS key, linha AS line, product,
+       jsonb_path_exists(conteudo::jsonb, '${restrictingPath}', jsonb_build_object('product', product)) AS "isRestricting"
      FROM ${usesSql(incoming)} added
      WHERE NOT EXISTS (SELECT FROM ${usesSql(storedSql)} old
        WHERE (old.tipo, old.chave, old.product) = (added.tipo, added.chave, added.product) OFFSET 0)
@@ -66,7 +63,11 @@ const findMisspelt = async (db: Db, incoming: string, values: unknown[]): Promis
   return added.flatMap((use) => {
     const others = use.kind === 'areas' ? ofRules : ofAreas;
     const alike = others.find((other) => isAlike(use.product, other));
-    if (alike === undefined || others.includes(use.product)) {
+    // If the change adds both spellings, the finding about the rule is enough.
+    const isRepeated =
+      use.kind === 'areas' && added.some(({ kind, product }) => kind !== 'areas' && product === alike);
+    const isDoubt = use.kind === 'companies' && use.isRestricting;
+    if (alike === undefined || others.includes(use.product) || isRepeated || isDoubt) {
       return [];
     }
 

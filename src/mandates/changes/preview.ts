@@ -1,6 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
 import type { PartnerName } from '../../partners/partners.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
+import { readProducts } from '../doubts/evidence.ts';
 import type { ScreenedEntry } from '../erasure/erased-returns.ts';
 import { fieldOf } from '../file/read.ts';
 import { asCompany, withPermission } from '../model/individuals/attorneys.ts';
@@ -67,6 +68,8 @@ export const previewRecords = async (
     ),
   );
   const misspelt = isDecided ? [] : await misspeltProducts(db, records);
+  const areas = records.flatMap(({ kind, content }) => (kind === 'areas' ? [content] : []));
+  const products = areas.length > 0 ? await readProducts(db, areas) : undefined;
   const previews: Preview[] = [];
   for (const record of records) {
     await setImmediate();
@@ -78,11 +81,18 @@ export const previewRecords = async (
       ...(await compareRecord(deps, record, before, asksSource)),
       ...(served && { comparedWith: served.comparedWith }),
     };
+    const pending = { at, products, basedOn: record.basedOn, isCorrection: record.isCorrection };
     const impact =
       record.kind === 'companies'
         ? await companyImpact(
             deps,
-            { before: before as Company | null, served: served?.powers, after: record.content, proposed },
+            {
+              before: before as Company | null,
+              served: served?.powers,
+              after: record.content,
+              proposed,
+              pending,
+            },
             at,
           )
         : await personImpact(deps, record, { before, compared }, at);
@@ -143,6 +153,7 @@ const attorneyImpact = async (
     after: withPermission(asCompany(after)),
     served: undefined,
     proposed: new Map(),
+    pending: { at },
   };
   // Drop the `signing` table. It lists only attorneys, so it would wrongly say that nobody can sign the acts that only
   // the individual can.
@@ -229,7 +240,7 @@ const sourceFindings = (
   { kind, content }: Proposed,
   { comparedWith }: Compared,
 ): Preview['findings'] => {
-  const warning = (code: string, message: string) => [
+  const warning = (code: Preview['findings'][number]['code'], message: string) => [
     { severity: 'warning' as const, code, field: '', message },
   ];
   if (!usesStored(partnerOfKind[kind]))

@@ -11,7 +11,7 @@ import type { Db } from '../../platform/postgres/pool.ts';
 import { openScreening } from '../../platform/privacy/screening.ts';
 import { requireStaff } from '../access.ts';
 import { auditReads, resourcesOf } from '../audit.ts';
-import { text } from '../model/fields.ts';
+import { keys, text } from '../model/fields.ts';
 import { kinds } from '../model/schema.ts';
 import { readKeyNames } from '../view/company.ts';
 import type { Caller, ChangeDeps } from './changes.ts';
@@ -247,7 +247,15 @@ const addDeciding = (app: App, deps: ChangeDeps): void => {
     operation('mandates:approve', {
       params: changeParams,
       body: z
-        .strictObject({ digest: z.string().max(64) })
+        .strictObject({
+          digest: z.string().max(64),
+          confirmedReadings: z
+            .record(z.string().max(14), keys)
+            .optional()
+            .describe(
+              'By CNPJ, the `confirmation` of each doubt that the approver checked against the papers. The others remain.',
+            ),
+        })
         .meta({ examples: [{ digest: changeExample.digest }] }),
       response: { 200: summary },
       problems: ['conflict', 'second-person-required'],
@@ -256,7 +264,7 @@ const addDeciding = (app: App, deps: ChangeDeps): void => {
       description:
         'Only a person can approve, and nobody who wrote or owned the change. If the change loosens an area, it must be an administrator or a person from outside that area.',
     }),
-    async (request) => approveChange(deps, staffOf(request), request.params.changeId, request.body.digest),
+    async (request) => approveChange(deps, staffOf(request), request.params.changeId, request.body),
   );
   app.post(
     '/v1/mandates/changes/:changeId/reject',

@@ -1,25 +1,25 @@
 import { analyse } from '../analysis/analyse.ts';
 import type { Examined } from '../analysis/dead-entries.ts';
 import { awaitsFirstAttorney } from '../analysis/lint.ts';
+import { exceptionalActs } from '../doubts/unnamed-acts.ts';
 import { fieldOf } from '../file/read.ts';
 import { isOfHeadOffice } from '../model/branches.ts';
+import type { NoteCode } from '../model/finding-classes.ts';
 import { type Term, termOf } from '../model/instruments.ts';
 import { boundsOf, grantTermOf, validityOf } from '../model/members.ts';
 import { grantingAct, hasAllow } from '../model/papers/attorneys.ts';
 import type { Mandate } from '../model/powers.ts';
 import { caseOf, openIds } from '../model/quorum-case.ts';
-import { type Company, documentOf, isExplicit, type MandateRule, type Path } from '../model/schema.ts';
+import { type Company, documentOf, isExplicit, type Path } from '../model/schema.ts';
 import { spanOf } from '../model/terms.ts';
 import { findingKey } from '../model/warnings.ts';
 import type { Preview } from './schema.ts';
 
 /** The preview's advice on a record with `allow` or `require`: what has no effect, and what to write instead. */
 
-type Advice = { code: string; path: Path; message: string; power?: string };
+type Advice = { code: NoteCode; path: Path; message: string; power?: string };
 type Version = { company: Company; mandate: Mandate };
 type Candidate = { examined: Examined; advice: Advice };
-
-const [sale, mortgage] = ['sell_real_estate', 'encumber_real_estate'];
 
 /** Returns the first instant from `now` on at which a term is running, if there is one. */
 const nextInForce = (term: Term, now: Date): string | undefined => {
@@ -33,9 +33,11 @@ const ruleCandidates = ({ company, mandate }: Version, now: Date): Candidate[] =
     const at = nextInForce(termOf(company, written), now);
     if (!at || written.for || isOfHeadOffice(written)) return [];
     if (written.allow && made.some((rule) => awaitsFirstAttorney(mandate, rule))) return [];
+    // Such an `allow` says that the general powers include this act.
+    if (written.allow && exceptionalActs.includes(power)) return [];
 
     const act = power === '*' ? '' : ` for "${power}"`;
-    const advice = written.allow
+    const advice: Omit<Advice, 'path'> = written.allow
       ? {
           code: 'allow_adds_nobody',
           message: `this "allow" adds nobody${act}; if only these people may sign, write it as "require"; if it is an easier way, list its acts in the "exceptPowers" of each "require" that covers them`,
@@ -79,23 +81,6 @@ const grantCandidates = (
   });
 };
 
-/** Whoever may not sell a property may not mortgage it either (Código Civil, art. 1.420). */
-const mortgageAdvice = ({ company, mandate }: Version, now: Date): Advice[] => {
-  const record = mandate.parts[0]?.content ?? company;
-  const isCurrent = (rule: MandateRule): boolean => nextInForce(termOf(record, rule), now) !== undefined;
-  const mentions = ({ power, exceptPowers }: MandateRule): boolean =>
-    [power, exceptPowers].flat().includes(mortgage);
-  if (record.rules?.filter(isCurrent).some(mentions)) return [];
-
-  return (company.rules ?? []).flatMap((rule, index) => {
-    const field = rule.require || rule.forbid ? 'power' : 'exceptPowers';
-    if (!isCurrent(rule) || ![rule[field]].flat().includes(sale)) return [];
-
-    const message = `this rule restricts selling real estate, and no rule mentions mortgaging it; add "${mortgage}" to its "${field}" (Código Civil, art. 1.420), unless the paper allows mortgages`;
-    return [{ code: 'mortgage_unrestricted', path: ['rules', index], message }];
-  });
-};
-
 const unchecked: Advice = {
   code: 'not_fully_checked',
   path: [],
@@ -119,7 +104,6 @@ const adviceOn = async (version: Version, caller: string, now: Date): Promise<Ad
 
   return [
     ...candidates.filter((_, index) => found?.dead.includes(index)).map(({ advice }) => advice),
-    ...mortgageAdvice(version, now),
     ...(found?.isWhole ? [] : [unchecked]),
   ];
 };

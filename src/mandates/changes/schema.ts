@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { documentReference, text } from '../model/fields.ts';
+import { findingCodes } from '../model/finding-classes.ts';
 import { incomingSchemas } from '../model/incoming.ts';
 import { kinds, sections } from '../model/schema.ts';
 import { actKind, actor, combinations, instant, isoDay, mergedRow, names } from '../view/schema.ts';
@@ -154,7 +155,15 @@ export const previewSchema = z
             "With `open_orders_unchanged`: the area's edited settings that its open orders do not follow.",
           ),
         openOrders: z.int().optional().describe('With `open_orders_unchanged`: the number of those orders.'),
-        code: z.string(),
+        code: z.enum(findingCodes),
+        confirmation: z
+          .string()
+          .optional()
+          .describe(
+            'Only for a doubt, which makes signers wait: the code that ends it in `confirmedReadings`.',
+          ),
+        isConfirmed: z.boolean().optional().describe('This change confirms it.'),
+        text: z.string().optional().describe('For a doubt: the message in Portuguese.'),
         field: z.string().describe('Path within the record, such as `rules[1]`.'),
         power: z.string().optional().describe('The act concerned, if the finding is about one.'),
         powers: z.array(z.string()).optional().describe('All acts concerned. Absent: any act.'),

@@ -13,6 +13,7 @@ import { plainCount } from '../../shared/wording/counted.ts';
 import { type ApplyOptions, applyEntries } from '../apply.ts';
 import { type Proposed, previewRecords } from '../changes/preview.ts';
 import type { Preview } from '../changes/schema.ts';
+import type { StagedDoubt } from '../doubts/staged-doubts.ts';
 import { type FileIssue, readEntries } from '../file/read.ts';
 import { text } from '../model/fields.ts';
 import type { SheetOptions } from '../sheet/rows.ts';
@@ -22,7 +23,7 @@ import { readRecords } from '../store/records.ts';
 import { type Correction, correctedOrderText, reviewCorrection } from './correct.ts';
 import { parseOption } from './options.ts';
 import { openSources } from './sources.ts';
-import { omittedAreasNote, stagedKeptPowers, stagedProductWarnings } from './staged-warnings.ts';
+import { stagedKeptPowers, stagedProductWarnings } from './staged-warnings.ts';
 import { findingLines, previewText } from './text.ts';
 
 export type ApplyCommandOptions = {
@@ -94,7 +95,12 @@ export const importCommand = async (
 const maxPreviews = 20;
 
 /** Previews the first changed records of the file, and after them every other changed area. */
-const previewStaged = async (context: CliContext, db: Db, only?: 'findings'): Promise<Preview[]> => {
+const previewStaged = async (
+  context: CliContext,
+  db: Db,
+  isCorrection: boolean,
+  only?: 'findings',
+): Promise<Preview[]> => {
   const { rows } = await db.query<Proposed>(
     `SELECT tipo AS kind, conteudo::json AS content, coalesce(versao, 0) AS "basedOn"
      FROM (SELECT tipo, conteudo, versao, row_number() OVER (ORDER BY linha) AS place
@@ -102,7 +108,11 @@ const previewStaged = async (context: CliContext, db: Db, only?: 'findings'): Pr
      WHERE place <= ${maxPreviews} OR tipo = 'areas' ORDER BY place`,
   );
   return withOpened(openSources(context), (sources) =>
-    previewRecords({ ...sources, only }, rows, new Date()),
+    previewRecords(
+      { ...sources, only },
+      isCorrection ? rows.map((row) => ({ ...row, isCorrection })) : rows,
+      new Date(),
+    ),
   );
 };
 
@@ -110,9 +120,9 @@ const previewStaged = async (context: CliContext, db: Db, only?: 'findings'): Pr
  * Returns the findings that a dry run would print. An expected error, such as a misconfigured partner system, only
  * prints a warning, because the records can still be stored.
  */
-const checkStaged = async (context: CliContext, db: Db): Promise<Preview[]> => {
+const checkStaged = async (context: CliContext, db: Db, isCorrection: boolean): Promise<Preview[]> => {
   try {
-    return await previewStaged(context, db, 'findings');
+    return await previewStaged(context, db, isCorrection, 'findings');
   } catch (error) {
     if (!(error instanceof ExpectedError)) throw error;
 
@@ -143,6 +153,14 @@ const evidenceDaysOf = async (db: Db): Promise<string> =>
 const retentionNotice =
   'note: evidenceRetentionDays applies to desk orders: a longer period to stored ones too, a shorter one only to new ones. `lastro retention` shows the periods in force, and can shorten them\n';
 
+const doubtSummary = (count: number, shown: number): string => {
+  const others =
+    count > shown ? ` The first ${shown} are shown; \`lastro mandates worklist\` lists the stored ones.` : '';
+  return count > 0
+    ? `${plainCount(count, 'doubt')}: signers who have a quorum only by the looser reading wait for review.${others}\n`
+    : '';
+};
+
 const store = async (
   context: CliContext,
   { name, entries, sheet, read = [], ...input }: Input,
@@ -155,9 +173,8 @@ const store = async (
   const retentionDays = await evidenceDaysOf(db);
   const { dryRun = false, json, document, correction } = options;
   const review = async (staged: Db) => ({
-    preview: dryRun ? await previewStaged(context, staged) : await checkStaged(context, staged),
+    preview: await (dryRun ? previewStaged : checkStaged)(context, staged, correction !== undefined),
     urgent: [...(await stagedKeptPowers(staged, new Date())), ...(await stagedProductWarnings(staged))],
-    note: await omittedAreasNote(staged),
     corrected: correction && (await reviewCorrection(staged, correction, dryRun)),
   });
 
@@ -191,14 +208,21 @@ const store = async (
     );
   }
   const { counts } = result;
-  const { preview: checked = [], urgent = [], note = '', corrected } = result.preview ?? {};
+  const { preview: checked = [], urgent = [], corrected } = result.preview ?? {};
   const preview = checked.slice(0, maxPreviews);
+  const { doubts, doubtCount } = result;
   const warnings = [...urgent, ...result.warnings];
-  await write(context.stderr, lines(warnings, 'warning: '));
+  // A dry run prints the doubts of the first records within their previews.
+  const isPreviewed = ({ cnpj }: StagedDoubt): boolean => dryRun && preview.some(({ key }) => key === cnpj);
+  const ofCompanies = doubts
+    .filter((doubt) => !isPreviewed(doubt))
+    .map((doubt) => ({ ...doubt, field: '', message: `${doubt.name}: ${doubt.field}: ${doubt.message}` }));
+  await write(context.stderr, lines(ofCompanies, 'doubt: ') + lines(warnings, 'warning: '));
   // A dry run prints the findings of the first records within their previews.
   await write(
     context.stderr,
-    findingLines(checked.slice(dryRun ? maxPreviews : 0), warnings).join('') + note,
+    findingLines(checked.slice(dryRun ? maxPreviews : 0), [...warnings, ...doubts]).join('') +
+      doubtSummary(doubtCount, doubts.length),
   );
   if (retentionDays !== (await evidenceDaysOf(db))) await write(context.stderr, retentionNotice);
   const changes = sum(Object.values(counts).map(({ created, changed }) => created + changed));
@@ -228,6 +252,7 @@ const store = async (
       dryRun,
       ...counts,
       warnings,
+      ...(doubtCount > 0 && { doubts, doubtCount }),
       ...sheet,
       ...(dryRun ? { preview: checked } : findings.length > 0 && { findings }),
       ...(corrected && { correctedOrders: corrected.orders }),

@@ -3,13 +3,12 @@ import { keptPowerFields, keptPowerFindings } from '../changes/kept-powers.ts';
 import { stagedMisspeltProducts } from '../changes/misspelt-products.ts';
 import type { FileIssue } from '../file/read.ts';
 import type { Entry } from '../model/schema.ts';
-import { stagedOmittedAreas } from '../store/staging.ts';
 
 const batchSize = 500;
 
 const changedSql = `
   FROM staged s JOIN mandatos m USING (tipo, chave) JOIN versoes_mandato v USING (tipo, chave, versao)
-  WHERE m.hash_sha256 <> s.hash_sha256 AND tipo IN ('companies', 'people')`;
+  WHERE m.hash_sha256 <> s.hash_sha256 AND tipo = 'people'`;
 
 /**
  * Warns about imported records that keep signing powers that were probably meant to end. This checks
@@ -42,20 +41,3 @@ export const stagedProductWarnings = async (db: Db): Promise<FileIssue[]> =>
     field,
     message,
   }));
-
-const maxAreasNamed = 10;
-
-/**
- * Returns a note that names the active areas that a file with areas leaves out, since removing or renaming an area in
- * the file does not close it. It is no warning, because a file may well hold only some areas.
- */
-export const omittedAreasNote = async (db: Db): Promise<string> => {
-  const ids = await stagedOmittedAreas(db);
-  if (ids.length === 0) {
-    return '';
-  }
-
-  const named = ids.slice(0, maxAreasNamed);
-  const more = ids.length > named.length ? ` and ${ids.length - named.length} more` : '';
-  return `note: stored areas that are not in this file stay active: ${named.join(', ')}${more}. To close one, list it with "active: false"\n`;
-};

@@ -72,6 +72,7 @@ export const companyText = ({
   isBeforeRecord,
   mergedSigning,
   lapses,
+  doubts = [],
   isWhole,
 }: CompanyView): string =>
   [
@@ -81,6 +82,7 @@ export const companyText = ({
       : []),
     ...signingLines(mergedSigning),
     ...absenceLines({ record, states }),
+    ...doubts.map(({ field, message }) => `doubt: ${field}: ${message}`),
     ...(isWhole ? [] : ['The mandate is too large to list every kind of act.']),
     ...lapses.map(
       ({ day: last, kind, name, role, losesQuorum }) =>
@@ -108,11 +110,16 @@ const notAnalysedLines = (
   ...(mayGain.length > 0 ? [`  may also gain signing power: ${mayGain.join(', ')}`] : []),
 ];
 
+const isDoubt = (finding: Preview['findings'][number] | undefined): boolean =>
+  finding?.confirmation !== undefined && !finding.isConfirmed;
+
 /** Returns one line for each distinct message, in the form `warning: rules[0], rules[2]: message`. */
 const findingTexts = (findings: Preview['findings'], label?: string): string[] =>
   [...Map.groupBy(findings, ({ message }) => message)].map(([message, same]) => {
     const fields = [...new Set(same.map(({ field }) => field))].join(', ');
-    return [label ?? same[0]?.severity, fields, message].filter(Boolean).join(': ');
+    return [isDoubt(same[0]) ? 'doubt' : (label ?? same[0]?.severity), fields, message]
+      .filter(Boolean)
+      .join(': ');
   });
 
 /** Returns one line for each finding of the stored changes, except those whose message was already `printed`. */

@@ -18,7 +18,7 @@ import {
   overlaps,
 } from '../model/reading/wording.ts';
 import type { MandateRule } from '../model/schema.ts';
-import { spanOf } from '../model/terms.ts';
+import { datesOf, hullOf, intersection, spanOf } from '../model/terms.ts';
 import {
   type Clause,
   type Derived,
@@ -31,7 +31,7 @@ import {
 import { partition } from './partition.ts';
 
 // Rewrites the by-laws' rules. Whatever the inference makes binding stays so, and a rule with two readings gets the
-// stricter: see "Two readings" in docs/reference/signers-spelling.md. This only shapes a proposal, and decides no order.
+// stricter: see "Two readings" in docs/reference/signers-spelling.md. Until the record is converted, that is a doubt.
 
 /** The clauses of the by-laws for one company: this one, or one that represents it. */
 type ByLaws = Source & { clauses: readonly Clause[] };
@@ -84,10 +84,16 @@ const isRequirement = (byLaws: ByLaws, own: Clause): boolean =>
   specialClauseOf(own, byLaws.clauses, byLaws.compiled.rolesOf) !== undefined ||
   overlapping(byLaws, own).some((other) => mayRestrict(byLaws, own, other));
 
-/** The rules of one kind that a clause becomes. `isStricter` if they may admit fewer signers than it does today. */
-type Translation = { rules: Derived[]; isStricter: boolean };
+/**
+ * Some orders of a clause for which the converted rules may admit fewer signers: `only` those of some clauses, those who
+ * sign `without` some clauses, or those who have the approvals in `needs`.
+ */
+export type Stricter = { reach: Reach } & ({ only: Clause[] } | { without: Clause[] } | { needs: string[] });
 
-const nothing: Translation = { rules: [], isStricter: false };
+/** The rules of one kind that a clause becomes, and where they are stricter than it is today. */
+type Translation = { rules: Derived[]; stricter: Stricter[] };
+
+const nothing: Translation = { rules: [], stricter: [] };
 
 const requirementsOf = (byLaws: ByLaws, own: Clause): Translation => {
   if (!isRequirement(byLaws, own)) return nothing;
@@ -103,7 +109,9 @@ const requirementsOf = (byLaws: ByLaws, own: Clause): Translation => {
     const signers = isExclusive || clauses.length === 0 ? own.signers : withNeeds(own);
     return derive(byLaws, own, reach, { require: shortened([...signers, ...clauses.flatMap(withNeeds)]) });
   });
-  return { rules, isStricter: alsoMeet.length < others.length };
+  const excluded = others.filter((other) => !alsoMeet.includes(other)).map(({ rule }) => spanOf(rule));
+  const reach = { ...reachOf(own.rule), ...datesOf(intersection(spanOf(own.rule), hullOf(excluded))) };
+  return { rules, stricter: excluded.length > 0 ? [{ reach, only: [own, ...alsoMeet] }] : [] };
 };
 
 const approvalsOf = (byLaws: ByLaws, own: Clause): Translation & { bindsAll: boolean } => {
@@ -116,7 +124,7 @@ const approvalsOf = (byLaws: ByLaws, own: Clause): Translation & { bindsAll: boo
 
   return {
     rules: parts.map((part) => derive(byLaws, own, part, { forbid: true, unless: own.needs })),
-    isStricter: mayBindAll && !inferred.includes(whole),
+    stricter: mayBindAll && !inferred.includes(whole) ? [{ reach: whole, needs: own.needs }] : [],
     bindsAll: parts.includes(whole),
   };
 };
@@ -170,7 +178,7 @@ const permissionsOf = (byLaws: ByLaws, own: Clause, needs: string[]): Translatio
   const fields = { allow: shortened(own.signers), ...(needs.length > 0 && { needs }) };
   return {
     rules: parts.map((part) => derive(byLaws, own, part, fields)),
-    isStricter: unpermitted.length > 0,
+    stricter: unpermitted.map((power) => ({ reach: { ...reach, power }, without: [own] })),
   };
 };
 
@@ -183,7 +191,8 @@ const translate = (byLaws: ByLaws, own: Clause, permitting: Set<Clause>): Transl
 
   permitting.delete(own);
   const admitting = general.filter(({ rule }) => admits(rule, own.rule, byLaws.compiled.rolesOf));
-  return [{ rules: [], isStricter: !isCoveredBy(own.rule, admitting) }, requirements, approvals];
+  const stricter = isCoveredBy(own.rule, admitting) ? [] : [{ reach: reachOf(own.rule), without: [own] }];
+  return [{ rules: [], stricter }, requirements, approvals];
 };
 
 /** Returns the by-laws' clauses as `allow`, `require` and `forbid`, and those that got the stricter of two readings. */
@@ -191,12 +200,19 @@ export const convertByLaws = (
   source: Source,
   all: readonly Clause[],
   isDelegable: boolean,
-): { rules: Derived[]; ambiguous: Clause[] } => {
+): { rules: Derived[]; stricter: Map<Clause, Stricter[]> } => {
   const permitting = new Set(all);
   const translated = all.map((own) => {
     const clauses = all.filter(({ rule }) => rule.for === own.rule.for);
     return { own, parts: translate({ ...source, clauses }, own, permitting) };
   });
+
+  const removed = all.filter((clause) => !permitting.has(clause));
+  const withoutRemoved = (one: Stricter): Stricter =>
+    'without' in one ? { ...one, without: [...one.without, ...removed] } : one;
+  const stricter = translated
+    .map(({ own, parts }) => [own, parts.flatMap((part) => part.stricter.map(withoutRemoved))] as const)
+    .filter(([, found]) => found.length > 0);
 
   const delegated = (rule: MandateRule): MandateRule =>
     isDelegable && !rule.forbid && !rule.for ? { ...rule, delegable: true } : rule;
@@ -204,8 +220,6 @@ export const convertByLaws = (
     rules: translated
       .flatMap(({ parts }) => parts.flatMap(({ rules }) => rules))
       .map((derived) => ({ ...derived, rule: delegated(derived.rule) })),
-    ambiguous: translated
-      .filter(({ parts }) => parts.some(({ isStricter }) => isStricter))
-      .map(({ own }) => own),
+    stricter: new Map(stricter),
   };
 };

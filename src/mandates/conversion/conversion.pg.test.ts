@@ -106,7 +106,9 @@ it('a company stays on the work list until a second person approves the confirma
   const approve = (as: string) =>
     desk.call('POST', `/v1/mandates/changes/${change.id}/approve`, { as, body: { digest: change.digest } });
   expect((await approve(author)).status).toBe(403);
-  expect((await desk.mandates(['worklist'])).stdout).toMatch(new RegExp(`${record.name}.*duas leituras`));
+  expect((await desk.mandates(['worklist'])).stdout).toMatch(
+    new RegExp(`${record.name}.*mais uma forma de assinar ou uma restrição`),
+  );
   expect((await approve(await desk.token('*', 'mandates:read mandates:approve'))).status).toBe(200);
   expect(await isListed(record.cnpj)).toBe(false);
 });

@@ -16,14 +16,15 @@ import {
 import { acts, powers, signersCase } from '../../../test/mandates/signers-records.ts';
 import { times } from '../../../test/services/runner/times.ts';
 import type { QuorumInput } from '../../quorum/contract.ts';
-import { decideUnhashed } from '../../quorum/quorum.ts';
+import { checkSigners, decideUnhashed } from '../../quorum/quorum.ts';
+import { openDoubts, type Party } from '../doubts/open-doubts.ts';
 import { caseFor } from '../model/quorum-case.ts';
 import { withBuiltIn } from '../model/reference-data.ts';
 import { type Company, companySchema, isInferred, type MandateRule } from '../model/schema.ts';
+import { companyWarnings } from '../model/warnings.ts';
 import { undatedPart } from '../store/as-known.ts';
 import { companyAsKnown } from '../store/known-at.ts';
-import { openReadings, recordWarnings } from './open-readings.ts';
-import { inputOf, type Party, proposeConversion } from './propose.ts';
+import { inputOf, proposeConversion } from './propose.ts';
 
 const [loan, guarantee] = ['sign_credit_contract', 'sign_guarantee'];
 const catalog = withBuiltIn({ powers: [], platforms: [], signatureMethods: [] });
@@ -38,7 +39,12 @@ const convert = (record: Company) => proposeConversion(record, [alone(record)], 
 const converted = async (record: Company) => (await convert(record)).record as Company;
 const who = (record: Company, power = loan, at = now): string =>
   signersIn(inputFor(record, { power, reais: 900, at }));
-const warningsOf = async (record: Company) => (await recordWarnings(record, setting)).map(({ code }) => code);
+const openReadings = async (party: Party) =>
+  (await openDoubts(party, setting)).filter(
+    ({ code }) => code !== 'acts_unnamed' && code !== 'grant_unbounded',
+  );
+const warningsOf = async (record: Company) =>
+  [...companyWarnings(record, setting.now), ...(await openReadings(alone(record)))].map(({ code }) => code);
 
 const [A, B, C] = [
   director('A', { title: 'Presidente' }),
@@ -109,10 +115,17 @@ describe('two readings', () => {
       'A',
       'A+B',
     ],
-  ])('%s: it is kept and warned about, until converted or confirmed', async (_, record, today, stricter) => {
-    const [proposal, open] = [await converted(record), await openReadings(alone(record), setting)];
+  ])('%s: it is a doubt, until converted or confirmed', async (_, record, today, stricter) => {
+    const [proposal, open] = [await converted(record), await openReadings(alone(record))];
     expect([who(record), who(proposal)]).toEqual([today, stricter]);
     expect(open).toMatchObject([{ code: 'two_readings' }]);
+    const inDoubt = inputFor(record, { power: loan, reais: 900, doubts: {} });
+    const byBoth = [record, proposal].map((one) => inputFor(one, { power: loan, reais: 900 }));
+    for (const set of decideUnhashed(inDoubt).verdict === 'quorum'
+      ? decideUnhashed(inDoubt).coalitions.minimal
+      : [])
+      expect(byBoth.map((input) => checkSigners(input, set))).toEqual([true, true]);
+    expect(signersIn(inDoubt)).not.toBe(today);
     expect(await warningsOf(proposal)).toEqual([]);
 
     const confirmed = { ...record, confirmedReadings: open.map(({ confirmation }) => confirmation) };
@@ -289,7 +302,7 @@ describe('a later instrument', () => {
   ];
   const anyDirector: MandateRule = { power: '*', allow: [{ diretor: 1 }] };
   const named = async (party: Party) =>
-    (await openReadings(party, setting)).map(({ code, path }) => `${code} ${path.join(' ')}`);
+    (await openReadings(party)).map(({ code, field }) => `${code} ${field}`);
 
   it('seems to replace an officer who stays until a successor is elected, but not one whose term runs', async () => {
     const boardUntil = (until: string) =>
@@ -303,7 +316,7 @@ describe('a later instrument', () => {
           ...minutes,
         ),
       );
-    expect(await named(boardUntil('2026-03-31'))).toEqual(['seems_replaced people 0']);
+    expect(await named(boardUntil('2026-03-31'))).toEqual(['seems_replaced people[0]']);
     expect(await named(boardUntil('2027-03-31'))).toEqual([]);
   });
 
@@ -319,7 +332,7 @@ describe('a later instrument', () => {
           contract('c3', '2026-01-01', { replaces }),
         ),
       );
-    expect(await named(replacing('c1'))).toEqual(['seems_replaced people 0']);
+    expect(await named(replacing('c1'))).toEqual(['seems_replaced people[0]']);
     expect(await named(replacing('c1', 'c2'))).toEqual([]);
   });
 
@@ -337,6 +350,6 @@ describe('a later instrument', () => {
       version: 1,
       headOffice: { content: head, version: 1 },
     };
-    expect(await named({ own, holdings: new Map() })).toEqual(['seems_replaced rules 0']);
+    expect(await named({ own, holdings: new Map() })).toEqual(['seems_replaced rules[0]']);
   });
 });

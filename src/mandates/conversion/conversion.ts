@@ -1,16 +1,18 @@
 import { z } from 'zod';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { namedChanges } from '../analysis/signer-changes.ts';
+import { readParty } from '../doubts/evidence.ts';
+import type { Party } from '../doubts/open-doubts.ts';
+import { openReadings } from '../doubts/open-readings.ts';
 import { fieldOf } from '../file/read.ts';
-import { mandateOf } from '../model/powers.ts';
+import { mandateAsWritten } from '../model/powers.ts';
 import { withBuiltIn } from '../model/reference-data.ts';
 import { companySchema, isInferred } from '../model/schema.ts';
 import { readBranches, withRepresented } from '../store/history.ts';
-import { readHoldings, readOwnOrHeadOffice, readStoredCatalog, readVersionAt } from '../store/records.ts';
+import { readStoredCatalog, readVersionAt } from '../store/records.ts';
 import { namesOf } from '../view/company.ts';
 import { actKind, combinations } from '../view/schema.ts';
-import { openReadings } from './open-readings.ts';
-import { type Party, proposeConversion } from './propose.ts';
+import { proposeConversion } from './propose.ts';
 
 const { power: _, ...scope } = actKind;
 const names = z.array(z.string());
@@ -56,7 +58,9 @@ export const conversionSchema = z.object({
     .describe('Whose signers would change: the company, its branches and the companies that it represents.'),
   unconverted: z.array(finding),
   openReadings: z
-    .array(finding.extend({ confirmation: z.string() }))
+    .array(
+      finding.extend({ text: z.string().describe('The message in Portuguese.'), confirmation: z.string() }),
+    )
     .describe(
       'To keep the stored record as it is, propose it with these `confirmation`s in `confirmedReadings`.',
     ),
@@ -65,16 +69,15 @@ export const conversionSchema = z.object({
 export type Conversion = z.output<typeof conversionSchema>;
 
 /** Reads a company first, then its branches, the companies that it represents, and their branches. */
-const readParties = async (db: Db, cnpj: string): Promise<Party[]> => {
+const readParties = async (db: Db, cnpj: string, at: Date): Promise<Party[]> => {
   const read = (key: string) => readVersionAt(db, key, null);
   const keys = new Set([cnpj, ...(await withRepresented(db, [cnpj]))]);
   const parties: Party[] = [];
 
   for (const key of keys) {
     for (const { content } of await readBranches(db, key)) keys.add(content.cnpj);
-    const own = await readOwnOrHeadOffice(key, read);
-    if (own && (key === cnpj || own.content.active !== false))
-      parties.push({ own, holdings: await readHoldings(own, read) });
+    const party = await readParty(db, key, read, () => ({ at }));
+    if (party && (key === cnpj || party.own.content.active !== false)) parties.push(party);
   }
   return parties;
 };
@@ -88,7 +91,7 @@ export const readConversion = async (
   const stored = await readVersionAt(db, cnpj, null);
   if (!stored) return null;
 
-  const parties = await readParties(db, cnpj);
+  const parties = await readParties(db, cnpj, asked.now);
   const setting = { ...asked, powers: withBuiltIn(await readStoredCatalog(db)).powers };
   const { record, compared, unconverted } = await proposeConversion(stored.content, parties, setting);
   const open = parties[0] ? await openReadings(parties[0], setting) : [];
@@ -96,7 +99,7 @@ export const readConversion = async (
   const differences = compared
     .filter(({ changes }) => changes.acts.length > 0)
     .map(({ party: { own, holdings }, changes }) => {
-      const { nameOf } = namesOf([mandateOf(own, holdings)], (id) => id);
+      const { nameOf } = namesOf([mandateAsWritten(own, holdings)], (id) => id);
       return { cnpj: own.content.cnpj, name: own.content.name, ...namedChanges(changes, nameOf) };
     });
   return {
@@ -105,6 +108,6 @@ export const readConversion = async (
     record,
     differences,
     unconverted: unconverted.map(({ path, ...one }) => ({ ...one, field: fieldOf(path) })),
-    openReadings: open.map(({ path, ...one }) => ({ ...one, field: fieldOf(path) })),
+    openReadings: open,
   };
 };

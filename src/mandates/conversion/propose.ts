@@ -2,21 +2,17 @@ import type { QuorumInput } from '../../quorum/contract.ts';
 import { namesIn, ruleApplies } from '../../quorum/quorum.ts';
 import { analyse } from '../analysis/analyse.ts';
 import type { ChangedActs, SignerChanges } from '../analysis/signer-changes.ts';
+import type { Party, Setting } from '../doubts/open-doubts.ts';
 import { checkEntry, withPowersUsed } from '../model/check.ts';
 import { reaisOf } from '../model/fields.ts';
 import type { Versioned } from '../model/holdings.ts';
 import { citesPowerOfAttorney } from '../model/papers/attorneys.ts';
 import { isTitleDoubt } from '../model/papers/titles.ts';
-import { mandateOf } from '../model/powers.ts';
+import { mandateAsWritten } from '../model/powers.ts';
 import { caseOf } from '../model/quorum-case.ts';
 import { impliedActsOf } from '../model/reading/implied-acts.ts';
-import { type Company, type Content, documentOf, isInferred, type MandateRule } from '../model/schema.ts';
+import { type Company, documentOf, isInferred, type MandateRule } from '../model/schema.ts';
 import { type Rewritten, rewrite, sourceOf, type Unconverted } from './rewrite.ts';
-
-/** The records that decide for one company. */
-export type Party = { own: Versioned; holdings: ReadonlyMap<string, Versioned> };
-
-export type Setting = { powers: Content<'powers'>[]; now: Date; caller: string };
 
 /** Returns a party's engine input, with `record` in place of the stored one. People are identified by CPF. */
 export const inputOf = (
@@ -30,7 +26,11 @@ export const inputOf = (
     ...(headOffice && { headOffice: replaced(headOffice) }),
   });
   const others = new Map([...holdings].map(([cnpj, holding]) => [cnpj, replaced(holding)]));
-  return caseOf(mandateOf(replaced(own), others, impliedActsOf(powers)), now.toISOString(), (id) => id);
+  return caseOf(
+    mandateAsWritten(replaced(own), others, impliedActsOf(powers)),
+    now.toISOString(),
+    (id) => id,
+  );
 };
 
 /** `added` has the rows in which a new set signs. */

@@ -27,7 +27,7 @@ export type Unconverted = Issue & {
   code: 'limits_moved' | 'scope_dropped' | 'adds_signers' | 'invalid' | 'too_large';
 };
 
-export type Rewritten = { record: Company; ambiguous: Clause[]; unconverted: Unconverted[] };
+export type Rewritten = { record: Company; unconverted: Unconverted[] };
 
 export const sourceOf = (company: Company, powers: readonly Content<'powers'>[], now: Date): Source => {
   const implied = impliedActsOf(powers);
@@ -154,7 +154,6 @@ export const rewrite = (source: Source, isDelegable: boolean): Rewritten => {
 
   return {
     record: JSON.parse(JSON.stringify({ ...company, instruments, people, rules, facts: factsOf(source) })),
-    ambiguous: byLaws.ambiguous,
     unconverted: [...new Map(unconverted.map((one) => [JSON.stringify(one), one])).values()],
   };
 };

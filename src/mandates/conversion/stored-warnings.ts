@@ -1,14 +1,15 @@
 import type { Db } from '../../platform/postgres/pool.ts';
+import { readStoredReadings } from '../doubts/stored-doubts.ts';
 import { fieldOf } from '../file/read.ts';
 import { recordsOf } from '../file/write.ts';
 import { areaWarnings } from '../model/area-warnings.ts';
+import type { DoubtCode, NoteCode } from '../model/finding-classes.ts';
 import { withBuiltIn } from '../model/reference-data.ts';
 import type { Area, Company } from '../model/schema.ts';
-import type { Warning } from '../model/warning.ts';
+import { companyWarnings } from '../model/warnings.ts';
 import { readStoredCatalog } from '../store/records.ts';
-import { recordWarnings } from './open-readings.ts';
 
-type Warned = { cnpj: string; name: string; codes: Warning['code'][] };
+type Warned = { cnpj: string; name: string; codes: (DoubtCode | NoteCode)[] };
 
 /**
  * Returns the active companies whose stored mandates raise warnings, and the number of companies examined.
@@ -21,9 +22,11 @@ export const findWarnings = async (db: Db, now: Date): Promise<{ checked: number
     const company: Company = JSON.parse(text);
     if (company.active === false) continue;
     checked += 1;
-    const codes: Warned['codes'] = [
-      ...new Set((await recordWarnings(company, setting)).map(({ code }) => code)),
+    const found = [
+      ...(await readStoredReadings(db, company.cnpj, setting)),
+      ...companyWarnings(company, now),
     ];
+    const codes = [...new Set(found.map(({ code }) => code))];
     if (codes.length > 0) companies.push({ cnpj: company.cnpj, name: company.name, codes });
   }
   return { checked, companies };

@@ -13,7 +13,7 @@ import {
   validityOf,
 } from './members.ts';
 import { citesPowerOfAttorney, mayOverlap } from './papers/attorneys.ts';
-import { mandateOf, originAt } from './powers.ts';
+import { mandateAsWritten, originAt } from './powers.ts';
 import { caseOf, openIds } from './quorum-case.ts';
 import { isQuestion } from './reading/implied-acts.ts';
 import {
@@ -323,7 +323,7 @@ const checkSigners = (
 };
 
 const compiledIssues = (company: Company): RecordViolation[] => {
-  const mandate = mandateOf({ content: company, version: 1 });
+  const mandate = mandateAsWritten({ content: company, version: 1 });
   const refused = checkInput(caseOf(mandate, '2000-01-01T00:00:00Z', openIds())).map(
     ({ pointer, ...detail }): RecordViolation => ({ path: originAt(mandate, pointer), ...detail }),
   );

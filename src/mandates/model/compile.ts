@@ -61,6 +61,8 @@ export type Compiled = Pick<Pools, 'holdersFor' | 'vacanciesIn'> &
     explicit: Stated[];
     /** Returns the ids of the single-role groups that a group combines. */
     rolesOf: (group: string) => string[];
+    /** Returns the officers, and the rules by which they are judged as grantors of a procuração. */
+    grantorRules: () => { officers: Officers; byLaws: ReturnType<typeof byLawsOf> };
     facts: Fact[];
     approvals: Approval[];
     origins: Origins;
@@ -248,6 +250,7 @@ export const compile = (record: Company, options: CompileOptions = standalone): 
     approvals: approvalsOf(company, compilation),
     stated: sourceRules.filter(({ written }) => !isExplicit(written)),
     explicit: sourceRules.filter(({ written }) => isExplicit(written)),
+    grantorRules: () => ({ officers: officers(), byLaws: byLawsOf(reading) }),
     holdersFor: pools.holdersFor,
     vacanciesIn: pools.vacanciesIn,
     isOfRole: roles.isOfRole,

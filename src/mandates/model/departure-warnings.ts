@@ -7,7 +7,6 @@ import { entriesInForce, type Versioned } from './holdings.ts';
 import { addDays, earliest, isPowerOfAttorney, startOf, termOf } from './instruments.ts';
 import { headCountsOf, type LoweredCount, loweredCountsOf } from './lowered-counts.ts';
 import { countsWholeRole } from './papers/holders.ts';
-import { weightAt } from './partners/capital.ts';
 import { isAboutQuotas } from './reading/implied-acts.ts';
 import { type Company, documentOf, type Path } from './schema.ts';
 import { contains, peopleAt, spanOf } from './terms.ts';
@@ -20,14 +19,10 @@ const loweredText = ({
   min,
   before,
   after,
-}: Pick<LoweredCount, 'role' | 'min' | 'before' | 'after'>): string => {
-  const remedy = isOwnerRole(role)
-    ? `keep every partner's entry with its "weight", so that whoever left counts until a "${role}" holds their quotas`
-    : `if the by-laws fix the number, write { ${role}: ${before} }; otherwise enter the successor or the renewal`;
-  return `{ ${role}: ${min} } needs ${after} instead of ${before} signatures; ${remedy}`;
-};
+}: Pick<LoweredCount, 'role' | 'min' | 'before' | 'after'>): string =>
+  `{ ${role}: ${min} } needs ${after} instead of ${before} signatures; if the by-laws fix the number, write { ${role}: ${before} }; otherwise enter the successor or the renewal`;
 
-/** Warns about each past or scheduled departure that lowers the number of signers needed for "all" or "majority". */
+/** Warns about each past or scheduled departure of an officer that lowers the number of signers needed for "all" or "majority". */
 export const fewerSigners = (record: Versioned, now: Date): Confirmable[] => {
   const company = entriesInForce(record);
   if (!company.rules?.some(countsWholeRole)) return [];
@@ -43,7 +38,7 @@ export const fewerSigners = (record: Versioned, now: Date): Confirmable[] => {
   const warnings = loweredCountsOf(compile(company)).flatMap((lowered): Confirmable[] => {
     const { start, end, departed, confirmation } = lowered;
     const path = ownPathOf(lowered);
-    if (!path || end <= now.getTime()) return [];
+    if (!path || end <= now.getTime() || isOwnerRole(lowered.role)) return [];
 
     const day = dayInBrazil(new Date(start));
     const names = [...new Set(departed.map(({ name }) => name))].join(', ');
@@ -54,7 +49,7 @@ export const fewerSigners = (record: Versioned, now: Date): Confirmable[] => {
 };
 
 /**
- * Warns if deleting a person's entry lowers how many must sign under "all" or "majority". Unlike an end date, a
+ * Warns if deleting an officer's entry lowers how many must sign under "all" or "majority". Unlike an end date, a
  * deletion leaves no departure in the record.
  */
 export const removedFromCount = (earlier: Company, later: Company, now: number): Warning[] => {
@@ -68,11 +63,10 @@ export const removedFromCount = (earlier: Company, later: Company, now: number):
 
   const warnings = currentIn(later).flatMap(({ source, role, min, pool, neededAt }): Warning[] => {
     const old = previous.find((one) => one.role === role && one.min === min);
-    if (!old || peopleAt(pool, now).size === 0) return [];
+    if (!old || isOwnerRole(role) || peopleAt(pool, now).size === 0) return [];
 
     const [before, after] = [old.neededAt(now), neededAt(now)];
-    const areQuotasReassigned = old.isCompleteAt(now) && weightAt(pool, now) >= weightAt(old.pool, now);
-    if (after >= before || areQuotasReassigned) return [];
+    if (after >= before) return [];
 
     const message = `fewer people sign for ${later.name}: without the entries that this change deletes, ${loweredText({ role, min, before, after })}`;
     return [{ code: 'fewer_signers', path: source.path, message }];

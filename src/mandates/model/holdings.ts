@@ -1,4 +1,5 @@
 import type { Rule } from '../../quorum/contract.ts';
+import type { Evidence } from '../doubts/doubt.ts';
 import { withHeadOffice } from './branches.ts';
 import { compile } from './compile.ts';
 import { consentIdOf } from './partners/consent.ts';
@@ -16,6 +17,8 @@ export type Versioned = {
   deceased?: readonly string[];
   /** The day of death of those who delegated a power, by CPF. `content` has their sub-delegations ended. */
   deathDays?: Readonly<Record<string, string>>;
+  /** What its doubts depend on beside its content, if anything. */
+  evidence?: Evidence;
 };
 
 /** Returns the entries that decide for a company: its own and, for a branch, its head office's. */
@@ -65,6 +68,8 @@ export const holdingsOf = (company: Company): string[] =>
  * represents it.
  */
 export type Part = Versioned & {
+  /** The record as it was read. `content` has its head office's entries too. */
+  record: Versioned;
   /**
    * The id of the representative company that this record's rules apply to; null for the record of the
    * order's own company.
@@ -121,6 +126,7 @@ export const partsOf = (
 ): { parts: Part[]; unread: Map<string, string> } => {
   const root: Part = {
     ...own,
+    record: own,
     content: entriesInForce(own),
     id: null,
     aliases: new Map(),
@@ -145,12 +151,12 @@ export const partsOf = (
 
     for (const { id, cnpj, rules, isConsent } of added) {
       const found = stored.get(cnpj);
-      const holding = found && { ...found, content: entriesInForce(found) };
+      const holding = found && { ...found, record: found, content: entriesInForce(found) };
       const name = content.people?.find((entry) => entry.cnpj === cnpj)?.name;
-      const add = (versioned: Versioned, record: Company): void => {
+      const add = (versioned: Versioned & Pick<Part, 'record'>, entries: Company): void => {
         const part = {
           ...versioned,
-          content: record,
+          content: entries,
           id,
           aliases: new Map(),
           consentIds: new Map(),
@@ -158,7 +164,7 @@ export const partsOf = (
           onlyRestricts: saysWhoSigns(rules),
         };
         parts.push(part);
-        visit(part, [...path, record.cnpj]);
+        visit(part, [...path, entries.cnpj]);
       };
       const isAbove = (listed: string): boolean => path.includes(stored.get(listed)?.content.cnpj ?? listed);
       const isCircular = holding !== undefined && listedCompanies(holding.content).some(isAbove);

@@ -11,8 +11,8 @@ import { headsNeeded, isOfHeads, poolOf, requirementsOf } from './whole-pools.ts
 
 /**
  * Finds the periods in which fewer people must sign because somebody left office. For example, if two of three
- * directors leave, the third alone is "a majority of the directors". The periods are only reported; they do not affect
- * whether an order's signatures are accepted.
+ * directors leave, the third alone is "a majority of the directors". For partners that is a doubt; for
+ * officers it is only reported.
  */
 
 /** A rule's requirement that "all" or a "majority" of the people in a role sign. */
@@ -74,6 +74,7 @@ export type LoweredCount = Span &
     before: number;
     after: number;
     departed: Representative[];
+    source: Stated;
     path: Path;
     /** The ids of the quorum engine's rules that were compiled from this rule. */
     rules: string[];
@@ -112,7 +113,19 @@ const loweredIn = ({
       .map(({ member }) => (member as Seated).entry);
     const confirmation = confirmationOf([role, min, start, before, after], []);
     const rules = source.made.map(({ id }) => id);
-    lowered.push({ start, end, role, min, before, after, departed, path: source.path, rules, confirmation });
+    lowered.push({
+      start,
+      end,
+      role,
+      min,
+      before,
+      after,
+      departed,
+      source,
+      path: source.path,
+      rules,
+      confirmation,
+    });
   }
   return lowered;
 };

@@ -15,7 +15,7 @@ import {
 } from './instruments.ts';
 import { grantingAct, isBounding, mayOverlap, paperIdOf } from './papers/attorneys.ts';
 import { alternativesOf, type Company, documentOf, type Instrument, type Representative } from './schema.ts';
-import { datesOf, endingBy, isEmpty, officesOf, spanOf } from './terms.ts';
+import { datesOf, endingBy, isEmpty, officesOf, type Span, spanOf } from './terms.ts';
 
 type Validity = { from: string | null; to: string | null };
 
@@ -336,6 +336,12 @@ const sharedSuspensionsOf = (company: Company, entry: Representative): Reservati
       const suspensions = reservationsOf(other).filter((one) => one.kind === 'suspended');
       return office ? suspensions.map((suspension) => ({ ...suspension, ...datesOf(office) })) : [];
     });
+
+/** Returns when an entry is in office, with any extension of its term. */
+export const timeInOffice = (company: Company, entry: Representative): Span => {
+  const term = grantTermOf(company, entry);
+  return spanOf(validityOf(term.afterTerm ? { ...term, until: term.afterTermUntil } : term));
+};
 
 const undatedTerm = 'O prazo das procurações é limitado, e o cadastro não diz quando esta começou.';
 

@@ -1,6 +1,9 @@
 import { type CompanyPowers, withPersonIds } from '../../partners/partners.ts';
 import type { Restriction, Rule } from '../../quorum/contract.ts';
 import { namesIn, versionFor } from '../../quorum/quorum.ts';
+import type { Doubt } from '../doubts/doubt.ts';
+import { doubtsOf } from '../doubts/find-doubts.ts';
+import { withWaits } from '../doubts/waits/waits.ts';
 import { type Compiled, compile } from './compile.ts';
 import { listedCompanies, type Part, partsOf, type Versioned } from './holdings.ts';
 import { chainOf } from './instruments.ts';
@@ -23,6 +26,8 @@ export type CompiledPart = Versioned & { prefix: string; compiled: Compiled };
 export type Mandate = Required<Pick<CompanyPowers, 'representatives' | 'grantors'>> &
   Pick<Compiled, 'groups' | 'groupNames' | 'rules' | 'restrictions' | 'facts' | 'approvals' | 'origins'> & {
     parts: CompiledPart[];
+    /** Whether a doubt has put a reservation on somebody's membership. */
+    hasDoubtfulHolders?: boolean;
   };
 
 /**
@@ -38,15 +43,16 @@ const unreadFor = (cnpj: string, index: number, text: string): Rule => ({
   text,
 });
 
-/**
- * Compiles a company's record into quorum rules and groups, together with the `stored` records of the
- * companies that represent it.
- * @param implied what each act of the installation also is
- */
-export const mandateOf = (
+/** A holding whose own permissions do not count here keeps only the doubts about its people. */
+const doubtsIn = ({ record, onlyRestricts }: Part, doubtsAbout: (record: Versioned) => Doubt[]): Doubt[] =>
+  doubtsAbout(record).filter(({ waits }) => !onlyRestricts || waits.every(({ kind }) => kind === 'holders'));
+
+/** Like `mandateOf`, with only the doubts that `doubtsAbout` returns for each record. */
+export const mandateWith = (
   own: Versioned,
-  stored: ReadonlyMap<string, Versioned> = new Map(),
-  implied: readonly ImpliedAct[] = impliedActsOf(),
+  stored: ReadonlyMap<string, Versioned>,
+  implied: readonly ImpliedAct[],
+  doubtsAbout: (record: Versioned) => Doubt[],
 ): Mandate => {
   const { parts: found, unread } = partsOf(own, stored);
   const parts = found.map((part) => ({ ...part, content: indexed({ ...part.content }) }));
@@ -57,14 +63,19 @@ export const mandateOf = (
     const prefix = index === 0 ? '' : `pj${index}:`;
 
     let compiled = compile(content, { version, prefix, limitsPerson, implied });
+    const doubts = doubtsIn(part, doubtsAbout);
+    compiled = withWaits(compiled, doubts, { company: content, prefix, version, implied });
     for (const [cnpj, consentId] of consentIds) compiled = withConsentId(content, compiled, cnpj, consentId);
-    return { ...part, prefix, compiled: isConsent ? forConsent(compiled) : compiled };
+    return { ...part, prefix, doubts, compiled: isConsent ? forConsent(compiled) : compiled };
   });
   const compiled = records.map((part) => asPart(part, part.compiled));
   const groups = compiled.flatMap((part) => part.groups);
 
   return {
     parts: records,
+    hasDoubtfulHolders: records.some(({ doubts }) =>
+      doubts.some(({ waits }) => waits[0]?.kind === 'holders'),
+    ),
     representatives,
     grantors: Object.fromEntries(
       records.flatMap(({ content, headOffice, compiled: { groups, headOfficeGroups } }) => [
@@ -87,6 +98,30 @@ export const mandateOf = (
     origins: compiled[0]?.origins ?? { rules: new Map(), members: new Map() },
   };
 };
+
+/**
+ * Compiles a company's record into quorum rules and groups, together with the `stored` records of the companies that
+ * represent it. Signers who have a quorum only by the looser reading of a doubt wait for a review.
+ * @param implied what each act of the installation also is
+ */
+export const mandateOf = (
+  own: Versioned,
+  stored: ReadonlyMap<string, Versioned> = new Map(),
+  implied: readonly ImpliedAct[] = impliedActsOf(),
+): Mandate => mandateWith(own, stored, implied, doubtsOf);
+
+/** Like `mandateOf`, as if every doubt were confirmed. It is for examining a record, and must never decide an order. */
+export const mandateAsWritten = (
+  own: Versioned,
+  stored: ReadonlyMap<string, Versioned> = new Map(),
+  implied: readonly ImpliedAct[] = impliedActsOf(),
+): Mandate => mandateWith(own, stored, implied, () => []);
+
+/** Returns the version of the engine's contract for these parts of a mandate. Only version 3 reads the membership of a person whom a rule names. */
+export const versionOf = (
+  parts: Pick<Mandate, 'groups' | 'rules' | 'restrictions' | 'facts' | 'hasDoubtfulHolders'>,
+): 2 | 3 =>
+  parts.hasDoubtfulHolders && namesIn(parts.rules, ['mandatory']).length > 0 ? 3 : versionFor(parts);
 
 /** Returns the entry of the company's own record behind a JSON Pointer to a rule or membership of its engine input. */
 export const originAt = ({ rules, groups, origins }: Mandate, pointer: string): Path => {
@@ -226,7 +261,7 @@ export const powersFor = (company: Company, mandate: Mandate, power: string): Co
     groupNames: Object.fromEntries(mandate.groupNames),
     grantors: mandate.grantors,
     rules,
-    ...(versionFor({ groups: mandate.groups, rules, restrictions, facts }) === 3 && {
+    ...(versionOf({ ...mandate, rules, restrictions, facts }) === 3 && {
       version: 3,
       restrictions,
     }),

@@ -1,7 +1,6 @@
 import { hasAmount, withPersonIds } from '../../partners/partners.ts';
 import type { QuorumInput } from '../../quorum/contract.ts';
-import { versionFor } from '../../quorum/quorum.ts';
-import type { Mandate } from './powers.ts';
+import { type Mandate, versionOf } from './powers.ts';
 import { usualPowers } from './reference-data.ts';
 
 /**
@@ -35,7 +34,7 @@ export const caseOf = (mandate: Mandate, at: string, idOf: (document: string) =>
       : holder;
   const { groups, rules, restrictions } = withPersonIds(mandate, idOf);
   return {
-    ...(versionFor(mandate) === 3 ? { version: 3, restrictions } : { version: 2 }),
+    ...(versionOf(mandate) === 3 ? { version: 3, restrictions } : { version: 2 }),
     at,
     act: { power: 'any', amountCents: null, channel: 'any' },
     context: { groupNames: Object.fromEntries(mandate.groupNames) },

@@ -7,7 +7,7 @@ import { decideUnhashed, parseInput, ruleApplies } from '../../quorum/quorum.ts'
 import { type ActKind, actsOf, openBudget, withAllFacts } from '../analysis/acts.ts';
 import { impactOf } from '../analysis/impact.ts';
 import { checkEntry } from './check.ts';
-import { mandateOf } from './powers.ts';
+import { mandateAsWritten } from './powers.ts';
 import { caseFor, caseOf, openIds } from './quorum-case.ts';
 import type { Company, MandateRule, Representative } from './schema.ts';
 
@@ -160,7 +160,7 @@ it('a restriction never lets anyone new sign, and if a revocation or other endin
         const [before, after] = [stored, changed].map((pair) => {
           const [party, holding] = pair.map((content) => ({ content, version: 1 }));
           if (!party || !holding) throw new Error('expected two companies');
-          return caseOf(mandateOf(party, new Map([[held, holding]])), now, idOf);
+          return caseOf(mandateAsWritten(party, new Map([[held, holding]])), now, idOf);
         }) as [QuorumInput, QuorumInput];
         expect(parseInput(after)).toMatchObject({ ok: true });
         for (const { kind: actKind, act } of actsOf([before, after]))

@@ -279,7 +279,7 @@ export const companySchema = z
     confirmedReadings: keys
       .optional()
       .describe(
-        'The codes of the warnings about two readings, a later instrument or a departure that were checked against the papers.',
+        'The codes of the doubts that were checked against the papers. The record then decides as it is written.',
       ),
     documents: z.array(documentReference).max(200).optional(),
   })

@@ -23,6 +23,12 @@ export const intersection = (one: Span, other: Span): Span => ({
   end: Math.min(one.end, other.end),
 });
 
+/** Returns the shortest span that includes all of these. */
+export const hullOf = (spans: readonly Span[]): Span => ({
+  start: Math.min(...spans.map(({ start }) => start)),
+  end: Math.max(...spans.map(({ end }) => end)),
+});
+
 export const isEmpty = ({ start, end }: Span): boolean => start >= end;
 
 export const contains = ({ start, end }: Span, time: number): boolean => start <= time && time < end;

@@ -5,7 +5,7 @@ import { countsAs } from './clauses/counted-people.ts';
 import { compile } from './compile.ts';
 import { boardGaps, removedFromCount, unassignedQuotaWarnings } from './departure-warnings.ts';
 import { holds } from './groups.ts';
-import { chainOf, termOf } from './instruments.ts';
+import { termOf } from './instruments.ts';
 import {
   boundsOf,
   candidateGrantsOf,
@@ -17,7 +17,6 @@ import {
 } from './members.ts';
 import { citesPowerOfAttorney, hasAllow, hasPermittingRules, isAttorneyRole } from './papers/attorneys.ts';
 import {
-  hasUnheldPaper,
   holderWarnings,
   prohibitionWarnings,
   remainingGrants,
@@ -26,6 +25,7 @@ import {
 import { countsWholeRole } from './papers/holders.ts';
 import { isManagingPartner, isPartnerRole, proposedRole } from './papers/titles.ts';
 import { clauseWarnings } from './reading/inference/warnings.ts';
+import { isMistyped, namedRoles, rolesInRules } from './role-spellings.ts';
 import {
   alternativeFieldOf,
   alternativesOf,
@@ -57,16 +57,6 @@ const unheldRoles = ({ people = [], rules = [] }: Company): Warning[] => {
   );
 };
 
-/** The roles that a company's rules name, as they are spelt there. */
-const rolesInRules = (company: Company): string[] =>
-  (company.rules ?? []).flatMap((rule) => [
-    ...(rule.template ? bindTemplate(company, rule).roles.values() : []),
-    ...alternativesOf(rule).flatMap(({ roles = {} }) => Object.keys(roles)),
-  ]);
-
-/** The ids of the roles that a company's rules name. */
-export const namedRoles = (company: Company): string[] => rolesInRules(company).map(roleId);
-
 /** Returns the role that an entry's title suggests, unless the person holds it too or the rules tell the two apart. */
 const unconfirmedRole = (
   company: Company,
@@ -96,27 +86,6 @@ const uncountedPartnerRole = (company: Company, entry: Representative): string |
     );
   const isListed = company.people?.some((other) => other.cpf === entry.cpf && isPartnerRole(other.role));
   return isListed ? undefined : counted.find(isPartnerRole);
-};
-
-/**
- * Whether two spellings differ by one added, dropped or changed letter, or by two swapped ones: `diretor`, `dirteor`.
- */
-const isMistyped = (one: string, other: string): boolean => {
-  const variantsOf = (word: string): string[] => [
-    word,
-    ...[...word].map((_, at) => word.slice(0, at) + word.slice(at + 1)),
-  ];
-  // Returns a role's short words, such as the "A" of "classe A". Roles that differ in these words are not typos.
-  const labelsOf = (role: string): string =>
-    role
-      .split(' ')
-      .filter(({ length }) => length < 4)
-      .join();
-
-  return (
-    labelsOf(one) === labelsOf(other) &&
-    variantsOf(one).some((variant) => variantsOf(other).includes(variant))
-  );
 };
 
 /**
@@ -192,13 +161,6 @@ const undatedDelegations = (company: Company): Warning[] =>
     return [{ code: 'delegation_undated', path: ['people', index, 'delegatedBy'], message }];
   });
 
-const unlinkedDelegations = (company: Company): Warning[] =>
-  (company.people ?? []).flatMap((entry, index): Warning[] => {
-    if (entry.delegatedBy || chainOf(company, entry.instrument)[0]?.kind !== 'substabelecimento') return [];
-    const message = `this substabelecimento in ${company.name} names no delegator, so no grant's limits or revocation bind it; add "delegatedBy"`;
-    return [{ code: 'delegation_unlinked', path: ['people', index, 'instrument'], message }];
-  });
-
 const forbiddenDelegations = (company: Company): Warning[] =>
   (company.people ?? []).flatMap((entry, index): Warning[] => {
     if (!isForbiddenDelegation(company, entry)) return [];
@@ -233,7 +195,6 @@ export const companyWarnings = (company: Company, now: Date = new Date()): Warni
   ...unheldRoles(company),
   ...unnamedRoles(company),
   ...undatedDelegations(company),
-  ...unlinkedDelegations(company),
   ...forbiddenDelegations(company),
   ...holderWarnings(company, now.getTime()),
   ...prohibitionWarnings(company, now.getTime()),
@@ -262,15 +223,9 @@ export const changeWarnings = (before: Company | null, after: Company, now: Date
   const known = new Set(
     warnings.length > 0 ? companyWarnings(before, now).map((one) => keyIn(before, one)) : [],
   );
-  // A company's first procuração starts the warning about attorneys who cite none, but changes nothing for them.
-  const earlier = new Set(before.people?.map((entry) => canonicalJson(entry)));
-  const isUntouched = ({ code, path }: Warning): boolean =>
-    code === 'attorney_unlinked' &&
-    earlier.has(canonicalJson(after.people?.[Number(path[1])])) &&
-    !hasUnheldPaper(after);
 
   return [
-    ...warnings.filter((one) => !known.has(keyIn(after, one)) && !isUntouched(one)),
+    ...warnings.filter((one) => !known.has(keyIn(after, one))),
     ...remainingGrants(before, after, now.getTime()),
     ...removedFromCount(before, after, now.getTime()),
   ];

@@ -8,6 +8,8 @@ import type {
   RegistryOperator,
 } from '../../partners/partners.ts';
 import { batched } from '../../platform/postgres/coalesce.ts';
+import { withEvidence } from '../doubts/evidence.ts';
+import { doubtsOf } from '../doubts/find-doubts.ts';
 import { withoutFormerPeople } from '../model/former.ts';
 import type { Versioned } from '../model/holdings.ts';
 import { mandateOf, powersFor } from '../model/powers.ts';
@@ -101,7 +103,8 @@ export const storedPowers = async (
   const { clock, asOf, powersAsOf } = deps;
   const read = async (cnpj: string): Promise<Versioned | null> => {
     const record = await readStored(cnpj);
-    return record && afterDelegatorDeaths(deps.db, record, deps);
+    const pending = { at: clock(), isCorrection: deps.hindsight?.proposed?.get(cnpj)?.isCorrection };
+    return record && afterDelegatorDeaths(deps.db, await withEvidence(deps.db, record, pending), deps);
   };
 
   const own = await readOwnOrHeadOffice(company, read);
@@ -109,10 +112,10 @@ export const storedPowers = async (
   const holdings = await readHoldings(own, read);
   const records = [own, ...holdings.values()].flatMap((record) => [record, record.headOffice ?? []].flat());
   const versions = Object.fromEntries(records.map(({ content, version }) => [content.cnpj, version]));
-  // What an act also is matters only to a record that names acts, so most orders need not read the catalog.
-  const namesActs = /"(powers|exceptPowers|excecoes|suspended)":\[|"power":(?!"\*")/.test(
-    JSON.stringify(records),
-  );
+  // What an act also is matters only to a record that names acts or has doubts, so most orders need not read the catalog.
+  const namesActs =
+    /"(powers|exceptPowers|excecoes|suspended)":\[|"power":(?!"\*")/.test(JSON.stringify(records)) ||
+    [own, ...holdings.values()].some((record) => doubtsOf(record).length > 0);
   const mandate = mandateOf(
     own,
     holdings,

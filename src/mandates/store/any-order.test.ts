@@ -6,7 +6,7 @@ import { times } from '../../../test/services/runner/times.ts';
 import { decideUnhashed } from '../../quorum/quorum.ts';
 import { checkEntry } from '../model/check.ts';
 import { addDays } from '../model/instruments.ts';
-import { mandateOf } from '../model/powers.ts';
+import { mandateAsWritten } from '../model/powers.ts';
 import { caseFor, caseOf } from '../model/quorum-case.ts';
 import type { Company, Instrument, MandateRule, Representative } from '../model/schema.ts';
 import { undatedPart } from './as-known.ts';
@@ -119,7 +119,7 @@ const historyOf = (terms: readonly Terms[], overwrites: boolean): CompanyVersion
 };
 
 const signersOn = (company: Company, n: number): string => {
-  const input = caseOf(mandateOf({ content: company, version: 1 }), noonOf(n), (cpf) => cpf);
+  const input = caseOf(mandateAsWritten({ content: company, version: 1 }), noonOf(n), (cpf) => cpf);
   const { verdict, coalitions } = decideUnhashed(
     caseFor(input, { power: loan, amountCents: 100, channel: 'any' }),
   );

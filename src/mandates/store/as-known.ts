@@ -1,4 +1,5 @@
 import type { Db } from '../../platform/postgres/pool.ts';
+import { withPastDoubts } from '../doubts/past-readings.ts';
 import type { Versioned } from '../model/holdings.ts';
 import { type Dated, statedStartOf, termOf } from '../model/instruments.ts';
 import type { Company } from '../model/schema.ts';
@@ -60,5 +61,5 @@ export const readCompanyAsKnown = async (
     versions,
     erasedTerms(rows),
   );
-  return { version, content, isBeforeRecord };
+  return { version, content: withPastDoubts(content, versions), isBeforeRecord };
 };

@@ -1,5 +1,6 @@
 import type { Db } from '../../platform/postgres/pool.ts';
 import { isErasedSeat } from '../../shared/wording/erased-seat.ts';
+import { withPastDoubts } from '../doubts/past-readings.ts';
 import type { Versioned } from '../model/holdings.ts';
 import type { Company, Content, Kind, Person, Representative } from '../model/schema.ts';
 import { type CompanyVersion, withCorrections } from './corrections.ts';
@@ -96,12 +97,15 @@ export const readAsKnown = async (
   at: Date,
 ): Promise<Company> => {
   const [first, ...later] = withCorrections(since) as [Company, ...Company[]];
+  const asKnownFrom = (base: Company): Company =>
+    withPastDoubts(companyAsKnown(base, later, erasedTerms(since)), [first, ...later]);
+
   const previous = (since[0]?.version ?? 1) - 1;
-  if (previous === 0 || !awaitsContract(first, at)) return companyAsKnown(first, later, erasedTerms(since));
+  if (previous === 0 || !awaitsContract(first, at)) return asKnownFrom(first);
 
   const stored = await readVersionsUpTo(db, first.cnpj, previous);
   const earlier = withCorrections([...stored, ...since]).slice(0, stored.length);
-  return companyAsKnown(withOutgoingContracts(first, earlier, at), later, erasedTerms(since));
+  return asKnownFrom(withOutgoingContracts(first, earlier, at));
 };
 
 /**

@@ -71,17 +71,6 @@ export const openStaging = async (pool: Pool) => {
   };
 };
 
-/** The ids of the active areas that the imported file leaves out, if it lists any area. */
-export const stagedOmittedAreas = async (db: Db): Promise<string[]> => {
-  const { rows } = await db.query<{ id: string }>(
-    `SELECT chave AS id FROM mandatos JOIN versoes_mandato USING (tipo, chave, versao)
-     WHERE tipo = 'areas' AND conteudo::json ->> 'active' IS DISTINCT FROM 'false'
-       AND EXISTS (SELECT FROM staged WHERE tipo = 'areas')
-       AND chave NOT IN (SELECT chave FROM staged WHERE tipo = 'areas') ORDER BY chave`,
-  );
-  return rows.map(({ id }) => id);
-};
-
 /** Mandate records that the imported file lists more than once. */
 export const stagedDuplicates = async (db: Db): Promise<{ line: number; first: number }[]> =>
   (

@@ -11,7 +11,7 @@ import {
 import { recordsOf } from '../file/write.ts';
 import { withPowersUsed } from '../model/check.ts';
 import type { Versioned } from '../model/holdings.ts';
-import { mandateOf } from '../model/powers.ts';
+import { mandateAsWritten } from '../model/powers.ts';
 import { caseOf, openIds } from '../model/quorum-case.ts';
 import { impliedActsOf } from '../model/reading/implied-acts.ts';
 import { withBuiltIn } from '../model/reference-data.ts';
@@ -41,7 +41,8 @@ const remediesFor = (records: readonly Versioned[], now: Date): string[] => {
   return [...new Set(warnings.flatMap(({ code, message }) => (code === 'quotas_unassigned' ? message : [])))];
 };
 
-/** Yields each stored company for which this release finds other signers today than the installed one. It stores nothing. */
+/** Yields each stored company for which this release finds other signers today than the installed one, apart from
+ * its doubts. It stores nothing. */
 export async function* changedPowers(
   db: Db,
   installed: InstalledRelease,
@@ -64,7 +65,7 @@ export async function* changedPowers(
 
     const idOf = openIds();
     const { own, holdings } = await withDeaths(db, inForce);
-    const mandate = mandateOf(own, holdings, implied);
+    const mandate = mandateAsWritten(own, holdings, implied);
     // `inForce` keeps a company's replaced articles of association until the new ones take effect. Releases before
     // 0.7.0 read only the stored record, so give them `stored`.
     const readsStoredRecord = installed.version.localeCompare('0.7.0', 'en', { numeric: true }) < 0;

@@ -8,9 +8,10 @@ import { analyse } from '../analysis/analyse.ts';
 import { mergeRows } from '../analysis/merge.ts';
 import type { SigningRow } from '../analysis/signing.ts';
 import { lookAheadDays } from '../analysis/tasks.ts';
+import { openDoubts } from '../doubts/open-doubts.ts';
 import { documentsUsed } from '../model/check.ts';
 import { endingSubDelegations } from '../model/deaths.ts';
-import { type Mandate, mandateOf } from '../model/powers.ts';
+import { type Mandate, mandateAsWritten, mandateOf } from '../model/powers.ts';
 import { caseOf, openIds } from '../model/quorum-case.ts';
 import { isQuestion } from '../model/reading/implied-acts.ts';
 import { withBuiltIn } from '../model/reference-data.ts';
@@ -112,6 +113,8 @@ export const readCompanyView = async (
     readOrders(db, cnpj, viewer.areas),
     viewer.isClient || !isToday ? [] : readStoredAnswers(db, { party: cnpj, at }),
   ]);
+  const { powers } = withBuiltIn(await readStoredCatalog(db));
+  const doubts = viewer.isClient ? [] : await openDoubts(records, { powers, now: at, caller });
   return {
     version: own.version,
     day: dayInBrazil(at),
@@ -122,8 +125,9 @@ export const readCompanyView = async (
     names,
     ...(await overviewOf(records, at, caller)),
     ...(records.own.content.active !== false && {
-      rulebook: rulebookOf(mandateOf(records.own, records.holdings, records.implied), names, at),
+      rulebook: rulebookOf(mandateAsWritten(records.own, records.holdings, records.implied), names, at),
     }),
+    ...(doubts.length > 0 && { doubts }),
     keptAnswers: kept.flatMap((approval) => {
       if (!('settlement' in approval) || (viewer.areas && !viewer.areas.includes(approval.areaId ?? '')))
         return [];

@@ -1,6 +1,7 @@
 import type { Pool } from 'pg';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { endOfDay } from '../../shared/local-days.ts';
+import { withEvidence } from '../doubts/evidence.ts';
 import type { Versioned } from '../model/holdings.ts';
 import { type ImpliedAct, impliedActsOf } from '../model/reading/implied-acts.ts';
 import type { Company, Person } from '../model/schema.ts';
@@ -60,7 +61,7 @@ const withDoubts = async (db: Pool, stored: Versioned, moment: Moment): Promise<
   const readPerson = async (cpf: string): Promise<Person | undefined> =>
     isToday ? (await readRecord(db, 'people', cpf))?.content : readPersonAt(db, cpf, past);
 
-  const record = await afterDelegatorDeaths(db, stored, isToday ? {} : past);
+  const record = await afterDelegatorDeaths(db, await withEvidence(db, stored, { at }), isToday ? {} : past);
   const deceased: string[] = [];
   const people: Company['people'] = await Promise.all(
     (record.content.people ?? []).map(async (entry) => {
@@ -79,6 +80,7 @@ const withDoubts = async (db: Pool, stored: Versioned, moment: Moment): Promise<
     version: record.version,
     content: { ...record.content, people },
     deceased,
+    ...(record.evidence && { evidence: record.evidence }),
     ...(record.deathDays && { deathDays: record.deathDays }),
     ...(headOffice && { headOffice }),
   };

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { doubtSchema } from '../doubts/schema.ts';
 import { companySchema, sections } from '../model/schema.ts';
 
 /** Response schemas of a company's mandate and of the search. */
@@ -139,6 +140,10 @@ export const companyViewSchema = z
       )
       .describe('Expiries in the next 90 days.'),
     facts: z.array(z.object({ id: z.string(), text: z.string(), isOnRecord: z.boolean() })),
+    doubts: z
+      .array(doubtSchema)
+      .optional()
+      .describe('Where the record may let the wrong people sign. They wait for a review.'),
     keptAnswers: z.array(
       z.object({
         id: z.string(),

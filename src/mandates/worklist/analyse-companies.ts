@@ -5,10 +5,10 @@ import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { analyse } from '../analysis/analyse.ts';
 import { hasNoSigners } from '../analysis/signing.ts';
 import { lookAheadDays } from '../analysis/tasks.ts';
-import { openReadings } from '../conversion/open-readings.ts';
-import type { Setting } from '../conversion/propose.ts';
+import type { Setting } from '../doubts/open-doubts.ts';
+import { openReadings } from '../doubts/open-readings.ts';
 import { addDays, earliest } from '../model/instruments.ts';
-import { mandateOf } from '../model/powers.ts';
+import { mandateAsWritten } from '../model/powers.ts';
 import { caseOf, openIds } from '../model/quorum-case.ts';
 import { catalogInForce } from '../source/stored-partners.ts';
 import { overviewOf } from '../view/company.ts';
@@ -52,7 +52,7 @@ const findLosses = async (
   { ends, now }: { ends: string[]; now: Date },
 ): Promise<(at: string) => boolean | null> => {
   try {
-    const input = caseOf(mandateOf(own, holdings, implied), now.toISOString(), openIds());
+    const input = caseOf(mandateAsWritten(own, holdings, implied), now.toISOString(), openIds());
     const found = await analyse('work-list', 'losses', { input, ends });
     return (at) => found?.losses.includes(at) || (found?.isWhole ? false : null);
   } catch (error) {
@@ -158,7 +158,7 @@ const withQuestions = async (
 
   try {
     const readings = await openReadings({ own: { ...own, content: company }, holdings }, setting);
-    const refs = [...questionsOf(company, setting.now), ...readings.map(readingRef)];
+    const refs = [...questionsOf(company, setting.now), ...new Set(readings.map(readingRef))];
     return { ...outlook, items: [...outlook.items, ...refs.map((ref) => item('clause', changedOn, ref))] };
   } catch (error) {
     onFailure(company.cnpj, error);

@@ -1,5 +1,7 @@
 import type { Db } from '../../platform/postgres/pool.ts';
 import { readChangeSummaries } from '../changes/list-changes.ts';
+import { readStoredParty } from '../doubts/stored-doubts.ts';
+import type { Versioned } from '../model/holdings.ts';
 import type { Company } from '../model/schema.ts';
 import { readRecords } from '../store/records.ts';
 import { readKeyNames } from '../view/company.ts';
@@ -25,8 +27,7 @@ export const kindWords: Record<WorkItem['kind'], string> = {
   change: 'Alteração à espera de aprovação',
   document: 'Documento enviado pela empresa',
   unconfirmed: 'Cadastro a confirmar após uma restauração',
-  clause:
-    'Regra com duas leituras, poderes que parecem substituídos, saída que muda o quórum, ou procurador sem procuração indicada',
+  clause: 'Dúvida no cadastro, a corrigir ou confirmar',
   reading: 'A atualização pode ter mudado quem assina: confira procurações, cláusulas especiais e títulos',
 };
 
@@ -85,7 +86,6 @@ const whatOf = ({ kind, ref }: ItemRow, company: Company | undefined, detail: st
   }
   if (kind === 'quorum' && ref === 'now')
     return 'Ninguém pode assinar hoje: há suspensão ou falecimento na empresa, ou em outra que a representa';
-  if (kind === 'clause') return questionWords(ref, company);
   return detail ? `${kindWords[kind]}: ${detail}` : kindWords[kind];
 };
 
@@ -93,7 +93,7 @@ const whatOf = ({ kind, ref }: ItemRow, company: Company | undefined, detail: st
  * Adds names to work list items. They are read from the current records, so that an erased person's name
  * never appears.
  */
-export const describeItems = async (db: Db, rows: readonly ItemRow[]): Promise<WorkItem[]> => {
+export const describeItems = async (db: Db, rows: readonly ItemRow[], now: Date): Promise<WorkItem[]> => {
   const keys = [...new Set(rows.map(({ cnpj }) => cnpj))];
   const records = await readRecords(
     db,
@@ -101,13 +101,21 @@ export const describeItems = async (db: Db, rows: readonly ItemRow[]): Promise<W
   );
   const companies = new Map(keys.map((key, index) => [key, records[index]?.content as Company | undefined]));
   const details = await readDetails(db, rows);
+  const questioned = new Map<string, Versioned | undefined>();
+  for (const cnpj of new Set(rows.flatMap((row) => (row.kind === 'clause' ? row.cnpj : [])))) {
+    questioned.set(cnpj, (await readStoredParty(db, cnpj, now))?.own);
+  }
+
   return rows.map((row) => {
     const { cnpj, ...item } = row;
     const company = companies.get(cnpj);
     return {
       ...item,
       company: cnpj ? { cnpj, name: company?.name ?? null } : null,
-      what: whatOf(row, company, details.get(`${cnpj} ${row.ref}`)),
+      what:
+        row.kind === 'clause'
+          ? questionWords(row.ref, questioned.get(cnpj), now)
+          : whatOf(row, company, details.get(`${cnpj} ${row.ref}`)),
     };
   });
 };

@@ -1,66 +1,51 @@
-import { dayWords } from '../../shared/wording/formats.ts';
-import { instrumentName } from '../../shared/wording/mandates.ts';
-import { countsWholeRole, presumedInstrumentOf } from '../model/papers/holders.ts';
+import { ownDoubtsOf } from '../doubts/find-doubts.ts';
+import { describeDoubt } from '../doubts/open-doubts.ts';
+import { loweredBoards, type OpenReading } from '../doubts/open-readings.ts';
+import type { Versioned } from '../model/holdings.ts';
+import { countsWholeRole } from '../model/papers/holders.ts';
 import type { Company } from '../model/schema.ts';
-import type { Warning } from '../model/warning.ts';
 import { companyWarnings } from '../model/warnings.ts';
-import { subjectOf } from '../view/ends.ts';
+import { shortStaffedRules } from '../view/short-staffed.ts';
 
 /** By warning code, the question that a user must answer by editing the company's record. */
 const questions: Record<string, string> = {
+  group_too_small: 'com uma saída, há menos pessoas no cargo do que ela pede. Cadastre quem sucede.',
   clause_binds: 'o texto restringe as outras regras, ou só acrescenta quem pode assinar?',
   prohibition_binds_all: 'a proibição vale só para os procuradores, ou para toda a empresa?',
   quotas_unassigned:
     'quem fica com as quotas do sócio que sai? Até que o cadastro o diga, ele conta, e um revisor decide.',
 };
 
-const unlinked = 'attorney_unlinked';
-
-const linkOf = (company: Company, index: number): { name: string; instrument: string } | undefined => {
-  const entry = company.people?.[index];
-  const presumed = entry && presumedInstrumentOf(company, entry);
-  return presumed && { name: entry.name, instrument: `“${instrumentName(presumed)}”` };
-};
-
-/**
- * Returns one work list `ref` for each rule that does not say whom it binds, and for each attorney who may hold the
- * company's only procuração: the entry's position and its warning.
- */
+/** Returns one work list `ref` for each rule that raises one of these questions: its position and its warning. */
 export const questionsOf = (company: Company, now: Date): string[] => {
-  const mayBeUnlinked = company.people?.some((entry) => presumedInstrumentOf(company, entry));
-  if ((company.rules?.length ?? 0) < 2 && !mayBeUnlinked && !company.rules?.some(countsWholeRole)) return [];
+  const short = shortStaffedRules(company, now).map((position) => `${position}-group_too_small`);
+  if ((company.rules?.length ?? 0) < 2 && !company.rules?.some(countsWholeRole)) return short;
 
-  const open = companyWarnings(company, now).filter(
-    ({ code, path: [, index] }) => code in questions || (code === unlinked && linkOf(company, Number(index))),
-  );
+  const open = companyWarnings(company, now).filter(({ code }) => code in questions);
   return [
+    ...short,
     ...new Map(
       open.map(({ code, path }) => [path.slice(0, 2).join(), `${String(path[1])}-${code}`]),
     ).values(),
   ];
 };
 
-/** Returns the work list `ref` of an unconfirmed warning, such as `0-fewer_signers-rules-2026-12-01`. */
-export const readingRef = ({ code, day, path: [list, index] }: Warning): string =>
-  [String(index), code, String(list), ...(day ? [day] : [])].join('-');
+/** Returns the work list `ref` of a finding that can be confirmed, such as `0-seems_replaced-c1a2b3c4`. */
+export const readingRef = ({ code, field, confirmation }: OpenReading): string =>
+  `${field.replaceAll(/\D/g, '')}-${code}-${confirmation}`;
 
-const readingWords = (company: Company, code: string, list: string, index: number, day: string): string => {
-  const kind = list === 'people' ? 'term' : 'instrument';
-  const subject = list === 'rules' ? `Regra ${index + 1}` : subjectOf(company, { kind, index }).name;
-  if (code === 'fewer_signers')
-    return `${subject}: a partir de ${dayWords(day)}, com uma saída, menos pessoas bastam para “todos” ou “a maioria”. Cadastre quem sucede, fixe o número na regra ou confirme o cadastro.`;
-  if (code === 'seems_replaced')
-    return `${subject}: um documento posterior parece encerrar seus poderes, que o cadastro mantém. Encerre-os ou confirme o cadastro.`;
+/** @param record the company's current record, which may have changed since the list was made */
+export const questionWords = (ref: string, record: Versioned | undefined, now: Date): string => {
+  const [index, code = ''] = ref.split('-');
+  const rule = `Regra ${Number(index) + 1}`;
+  if (code in questions) return `${rule}: ${questions[code]}`;
 
-  return `${subject}: tem duas leituras, e pela mais restrita menos pessoas assinam. Converta o cadastro ou confirme-o como está.`;
-};
+  const changed = 'O cadastro mudou, e será analisado de novo.';
+  if (!record) return changed;
 
-export const questionWords = (ref: string, company: Company | undefined): string => {
-  const [index, code = '', list, ...day] = ref.split('-');
-  if (list && company) return readingWords(company, code, list, Number(index), day.join('-'));
-  if (code !== unlinked) return `Regra ${Number(index) + 1}: ${questions[code] ?? 'tem duas leituras.'}`;
-
-  const { name = 'Um procurador', instrument = 'a única da empresa' } =
-    (company && linkOf(company, Number(index))) ?? {};
-  return `${name} não cita procuração e só assina por ela com revisão. Se for ${instrument}, indique-a no cadastro da pessoa.`;
+  const readings =
+    code === 'fewer_signers'
+      ? loweredBoards(record, now)
+      : ownDoubtsOf(record).map((doubt) => describeDoubt(record.content, doubt, now));
+  return readings.find((reading) => readingRef(reading) === ref)?.text ?? changed;
 };

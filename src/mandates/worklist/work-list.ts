@@ -114,7 +114,7 @@ const openWorkList = async (db: Db, asked: Asked): Promise<WorkList> => {
       .map((row) => (list !== 'waiting' && doubtful.has(row.cnpj) ? { ...row, losesQuorum: null } : row));
     const last = rows.length > limit ? shown.at(-1) : undefined;
     const next = last ? [last.day, last.cnpj, last.kind, last.ref].join('.') : null;
-    return { items: await describeItems(db, shown), next };
+    return { items: await describeItems(db, shown, asked.now), next };
   };
   return {
     summary: () => readSummary(db, asked, undone.length),

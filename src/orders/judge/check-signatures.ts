@@ -1,3 +1,4 @@
+import { withoutDoubts } from '../../mandates/mandates.ts';
 import type { PersonIds } from '../../platform/privacy/person-ids.ts';
 import type { QuorumInput, QuorumOutput } from '../../quorum/contract.ts';
 import { type Decisions, namesIn, toVersion2 } from '../../quorum/quorum.ts';
@@ -68,9 +69,10 @@ const openDecider =
     return decided.output;
   };
 
-const toReading = async (decide: Decide, party: PartyDecision): Promise<Reading> => {
-  const given = JSON.parse(party.input) as QuorumInput;
-  if (given.version) return { input: given, output: party.output };
+const toReading = async (decide: Decide, party: PartyDecision, { state }: SigningRow): Promise<Reading> => {
+  const stored = JSON.parse(party.input) as QuorumInput;
+  const given = state === 'signed' ? withoutDoubts(stored) : stored;
+  if (given === stored && given.version) return { input: given, output: party.output };
 
   const input = toVersion2(given);
   return { input, output: await decide(input) };
@@ -88,8 +90,8 @@ const losingPowerBy = async (
 
   const people: string[] = [];
   for (const [index, party] of checked.decision.parties.entries()) {
-    const before = await toReading(decide, party);
-    const after = await toReading(decide, proposed.parties[index] as PartyDecision);
+    const before = await toReading(decide, party, checked.signing);
+    const after = await toReading(decide, proposed.parties[index] as PartyDecision, checked.signing);
     people.push(...losingPower(before, after, signed));
   }
   return people;
@@ -200,7 +202,7 @@ const openPastReader = (deps: CheckDeps, decide: Decide, checked: RedecidedOrder
     if (isReusable) return known.readings;
 
     const { parties } = await decideAgain(deps, { ...checked, facts, uses, at });
-    const readings = await Promise.all(parties.map((party) => toReading(decide, party)));
+    const readings = await Promise.all(parties.map((party) => toReading(decide, party, checked.signing)));
     last.set(facts, { key, readings });
     return readings;
   };
@@ -327,7 +329,9 @@ export const checkSignatures = async (deps: CheckDeps, checked: RedecidedOrder):
   const { deadline } = signing;
   const decide = openDecider(deps, signing);
 
-  const current = await Promise.all(decision.parties.map((party) => toReading(decide, party)));
+  const current = await Promise.all(
+    decision.parties.map((party) => toReading(decide, party, checked.signing)),
+  );
   const past = await readAtSigningTimes(deps, decide, checked, current);
   const waiting = await findAwaitingSignatures(deps, checked);
 

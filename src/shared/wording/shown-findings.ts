@@ -42,4 +42,4 @@ export const shownFindings = <One extends Finding>(findings: readonly One[]): On
  * Whether a finding says that somebody can sign who probably should not, as when a term is shortened but extended. Such
  * findings are shown first.
  */
-export const isUrgent = ({ code }: Finding): boolean => code === 'term_still_in_force';
+export const isUrgent = ({ code }: Finding): boolean => code === 'attorney_term_kept';

@@ -1,9 +1,10 @@
 // @module-tag slow
 import { expect, test } from 'vitest';
 import { ruleAdvice } from '../../../src/mandates/changes/rule-advice.ts';
+import { doubtsOf } from '../../../src/mandates/doubts/find-doubts.ts';
 import { fieldOf } from '../../../src/mandates/file/read.ts';
 import { checkEntry } from '../../../src/mandates/model/check.ts';
-import { mandateOf } from '../../../src/mandates/model/powers.ts';
+import { mandateAsWritten } from '../../../src/mandates/model/powers.ts';
 import type { Company } from '../../../src/mandates/model/schema.ts';
 import { companyWarnings } from '../../../src/mandates/model/warnings.ts';
 import { decideUnhashed } from '../../../src/quorum/quorum.ts';
@@ -14,7 +15,7 @@ import { answerOf, orderOf, readCases } from './cases.ts';
 import { decideWithFurtherAct } from './further-act.ts';
 
 type Expected = Record<string, string>;
-type Related = { headOffice?: Company | undefined; holding?: Company | undefined };
+type Related = Pick<Order, 'headOffice' | 'holding' | 'doubts'>;
 type EdgeCase = Partial<Company> &
   Related & { papers: string; expected?: Expected; advice?: string[]; refused?: string };
 
@@ -61,6 +62,14 @@ const answersFor = async (record: Company, expected: Expected, related: Related 
   return Object.fromEntries(await Promise.all(answers));
 };
 
+/** The answers that differ while a record does not say that its general powers include guarantees or real estate. */
+const withUnnamedActs: Record<string, Expected> = {
+  'Empresa 15': { secured: '?' },
+  'Empresa 16': { secured: '?' },
+  'Empresa 28': { aval: '?', secured: '?' },
+  'Empresa 34': { sale: '?', secured: '?' },
+};
+
 test.each(readCases<{ company: Company; expected: Expected }>('companies.yaml'))(
   '$company.name has the signers of its papers',
   async ({ company, expected }) => {
@@ -68,6 +77,11 @@ test.each(readCases<{ company: Company; expected: Expected }>('companies.yaml'))
       company.people?.find((entry) => entry.cpf === cpf)?.name.normalize('NFD')[0] ?? '';
     const record = recordOf(JSON.parse(JSON.stringify(company).replaceAll(/\b\d{11}\b/g, initialOf)));
     expect(await answersFor(record, expected)).toEqual(expected);
+
+    const doubts = doubtsOf({ content: record, version: 1 }).map(({ code }) => code);
+    const waiting = withUnnamedActs[company.name];
+    expect(doubts).toEqual(waiting ? ['acts_unnamed'] : []);
+    expect(await answersFor(record, expected, { doubts: {} })).toEqual({ ...expected, ...waiting });
   },
 );
 
@@ -86,9 +100,15 @@ test.each(readCases<EdgeCase>('edge-cases.yaml'))('$papers', async (edgeCase) =>
   };
   expect(await answersFor(company, expected, related)).toEqual(expected);
 
-  const [after, at] = [{ company, mandate: mandateOf({ content: company, version: 1 }) }, new Date(now)];
+  const [after, at] = [
+    { company, mandate: mandateAsWritten({ content: company, version: 1 }) },
+    new Date(now),
+  ];
   const warnings = companyWarnings(company, at).map(({ code, path }) => ({ code, field: fieldOf(path) }));
-  const findings = [...warnings, ...(await ruleAdvice({ before: null, after }, '', at))];
+  const doubts = doubtsOf({ content: company, version: 1 })
+    .filter(({ code }) => code !== 'acts_unnamed')
+    .map(({ code, path }) => ({ code, field: fieldOf(path) }));
+  const findings = [...doubts, ...warnings, ...(await ruleAdvice({ before: null, after }, '', at))];
   expect(findings.map(({ code, field }) => `${code} ${field}`)).toEqual(advice);
   if (advice.length > 0) expect(await ruleAdvice({ before: after, after }, '', at)).toEqual([]);
 });

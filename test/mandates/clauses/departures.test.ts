@@ -4,7 +4,7 @@ import { openBudget } from '../../../src/mandates/analysis/acts.ts';
 import { impactOf } from '../../../src/mandates/analysis/impact.ts';
 import { checkEntry } from '../../../src/mandates/model/check.ts';
 import { fewerSigners } from '../../../src/mandates/model/departure-warnings.ts';
-import { mandateOf } from '../../../src/mandates/model/powers.ts';
+import { mandateAsWritten } from '../../../src/mandates/model/powers.ts';
 import { caseFor, caseOf, openIds } from '../../../src/mandates/model/quorum-case.ts';
 import type { Company } from '../../../src/mandates/model/schema.ts';
 import { decideUnhashed } from '../../../src/quorum/quorum.ts';
@@ -85,7 +85,7 @@ test('law 12: a death takes away the sets with that person, and lets no other se
     const group = groupWithDepartures(seed);
     const { head, holding } = group;
     const dead = 'ABCDH'.charAt(seed % 5);
-    const mandate = mandateOf(
+    const mandate = mandateAsWritten(
       { content: head, version: 1, deceased: [cpfOf(dead)] },
       new Map(holding && [[holding.cnpj, { content: holding, version: 1 }]]),
     );

@@ -1,11 +1,13 @@
 // @module-tag slow
 // @module-tag extended
+
 import { readFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { eraseFromMandates } from '../../../src/mandates/erasure/erasure.ts';
 import type { Company } from '../../../src/mandates/model/schema.ts';
 import type { Rulebook } from '../../../src/mandates/view/schema.ts';
 import type { OrderView } from '../../../src/orders/view/view.ts';
+import { confirmed } from '../../services/builders/confirmed.ts';
 import { cnpjNumber } from '../../services/builders/document-numbers.ts';
 import { combinationsOf, type MandatesDesk, openMandatesDesk } from '../../services/builders/mandates.ts';
 import { hasPoppler, pagesOf, pdfOf } from '../../services/builders/presented.ts';
@@ -43,7 +45,7 @@ const expectAnswers = async (cnpj: string, expected: Record<string, string>): Pr
 };
 
 const store = async (record: Company, n: number): Promise<string> => {
-  await desk.apply({ companies: [{ ...record, cnpj: cnpjNumber(n) }] });
+  await desk.apply({ companies: [confirmed({ ...record, cnpj: cnpjNumber(n) })] });
   return cnpjNumber(n);
 };
 
@@ -57,7 +59,7 @@ const sign = async ({ orderKey }: OrderView, document: string): Promise<OrderVie
 
 test('forty companies have the signers of their papers', async () => {
   const cases = readCases<{ company: Company; expected: Record<string, string> }>('companies.yaml');
-  await desk.apply({ companies: cases.map((one) => one.company) });
+  await desk.apply({ companies: cases.map((one) => confirmed(one.company)) });
 
   for (const { company: record, expected } of cases) await expectAnswers(record.cnpj, expected);
 }, 180_000);
@@ -80,7 +82,7 @@ test.each([
 ])('%s: the preview has no warning, and the signers are as described', async (_, file, cnpj, expected) => {
   const companies = file.slice(file.indexOf('companies:'));
   const { stdout, stderr } = await desk.apply(companies, '--dry-run');
-  expect(stdout + stderr).not.toMatch(/warning|error/);
+  expect(stdout + stderr).not.toMatch(/doubt|warning|error/);
 
   await desk.apply(companies);
   await expectAnswers(cnpj, expected);

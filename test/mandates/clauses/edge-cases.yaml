@@ -36,7 +36,7 @@
   people: *board
   rules: [*directors, { power: sign_guarantee, allow: [{ Presidente: 1, Financeiro: 1 }] }]
   expected: { aval: A+B|A+C|B+C }
-  advice: ["allow_adds_nobody rules[1]"]
+  advice: ["stricter_allow rules[1]"]
 - papers: Guarantees need the other partner's authorisation. It is on record for up to R$ 1,000.
   people: [*A, { cpf: A, role: sócio }, { cpf: B, role: sócio }]
   rules: [*one, { power: sign_guarantee, require: [{ sócio: all }], unless: [autorização] }]
@@ -179,7 +179,6 @@
   people: [*A]
   rules: [*one, { power: sell_real_estate, forbid: true }]
   expected: { mortgage: A }
-  advice: ["mortgage_unrestricted rules[1]"]
 - papers: A may not alienate real estate.
   people: [*A]
   rules: [*one, { power: [sell_real_estate, encumber_real_estate], forbid: true }]

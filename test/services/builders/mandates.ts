@@ -8,6 +8,12 @@ import { type Desk, isDecided, isWaiting, openDesk } from './desk.ts';
 /** The smallest content that counts as a PDF, different for each text. */
 export const pdfOf = (text: string): Buffer => Buffer.from(`%PDF-1.4\n% ${text}\n%%EOF\n`);
 
+/** A rule that names guarantees and real estate, so that general powers raise no doubt about them. */
+export const ofGraveActs = {
+  power: ['sign_guarantee', 'sell_real_estate', 'encumber_real_estate'],
+  forbid: true,
+};
+
 export type MandatesDesk = Desk & {
   /** Runs `lastro mandates …`. */
   readonly mandates: (args: string[], stdin?: string) => Promise<CommandRun>;

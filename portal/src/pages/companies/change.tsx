@@ -23,6 +23,7 @@ import { AffectedOrders } from './change-orders.tsx';
 import { Collapsed } from './change-parts.tsx';
 import { useClauseNames } from './clause-names.ts';
 import { Differences } from './differences.tsx';
+import { type Confirmations, Confirming } from './doubts.tsx';
 import { CompanyLink, companiesLink } from './links.tsx';
 import { RecordDetails, RecordPreview } from './preview.tsx';
 import { CorrectButton } from './rejected.tsx';
@@ -58,6 +59,8 @@ const Change = ({ change, reload }: Props) => {
   const { may } = useDesk();
   const papers = useChangePapers(change);
   const isContributor = useIsContributor(change);
+  const [confirmed, setConfirmed] = useState<Confirmations>({});
+  const mayConfirm = status === 'pending' && !change.isOutdated && !isContributor && may('mandates:approve');
   const word = change.isCorrection ? 'Vale desde a data do documento' : 'Com esta alteração';
   const lacksDocument =
     !papers.paper.source && !papers.isLoading && records.some(({ kind }) => kind === 'companies');
@@ -84,16 +87,18 @@ const Change = ({ change, reload }: Props) => {
         )}
         <BackToFirstSteps />
         <Resubmission change={change} />
-        {records.map((preview) => (
-          <RecordPreview
-            key={`${preview.kind} ${preview.key}`}
-            preview={preview}
-            names={names}
-            word={records.length === 1 ? word : undefined}
-          >
-            {preview === papers.company && <PaperWarnings change={change} {...papers} />}
-          </RecordPreview>
-        ))}
+        <Confirming value={mayConfirm ? { confirmed, onChange: setConfirmed } : null}>
+          {records.map((preview) => (
+            <RecordPreview
+              key={`${preview.kind} ${preview.key}`}
+              preview={preview}
+              names={names}
+              word={records.length === 1 ? word : undefined}
+            >
+              {preview === papers.company && <PaperWarnings change={change} {...papers} />}
+            </RecordPreview>
+          ))}
+        </Confirming>
         {change.inviteAgain && status === 'pending' && (
           <p>
             Com a aprovação, o novo endereço recebe o convite das ordens que aguardam a assinatura da pessoa.
@@ -103,7 +108,11 @@ const Change = ({ change, reload }: Props) => {
         {status === 'pending' && (
           <Decision
             change={change}
-            reload={reload}
+            confirmed={confirmed}
+            reload={() => {
+              setConfirmed({});
+              return reload();
+            }}
             isComparing={papers.isLoading || papers.paper.isLoading}
           />
         )}
@@ -184,7 +193,12 @@ const Standing = ({ change, isOwn }: { change: MandateChange; isOwn: boolean }) 
 };
 
 /** Approval waits while the change is compared with its paper, which may add warnings. */
-const Decision = ({ change, reload, isComparing }: Props & { isComparing: boolean }) => {
+const Decision = ({
+  change,
+  confirmed,
+  reload,
+  isComparing,
+}: Props & { confirmed: Confirmations; isComparing: boolean }) => {
   const { call, may, person } = useDesk();
   const { id: changeId, digest, author, owner } = change;
   const [note, setNote] = useState<string>();
@@ -192,7 +206,10 @@ const Decision = ({ change, reload, isComparing }: Props & { isComparing: boolea
 
   const approve = useChange(async () => {
     try {
-      await call('POST /v1/mandates/changes/{changeId}/approve', { path: { changeId }, body: { digest } });
+      await call('POST /v1/mandates/changes/{changeId}/approve', {
+        path: { changeId },
+        body: { digest, confirmedReadings: confirmed },
+      });
     } catch (error) {
       // The record may have changed, and the approver must see the new effect before trying again.
       await reload();
@@ -208,7 +225,7 @@ const Decision = ({ change, reload, isComparing }: Props & { isComparing: boolea
   });
 
   const isOwn = author.id === person.id || owner.id === person.id;
-  const warnings = change.records.flatMap((record) => sortFindings(record).warnings);
+  const warnings = change.records.map(sortFindings).flatMap((found) => [...found.doubts, ...found.warnings]);
   const closing = isOwn ? 'Retirar proposta' : 'Recusar';
   if (!isOwn && !may('mandates:approve')) return <p className="faint">Aguarda quem pode aprovar.</p>;
 

@@ -16,6 +16,7 @@ import { useDesk } from '../../session/session.tsx';
 import { stateWords } from '../../words/order-state.ts';
 import { CheckDocument } from './check-document.tsx';
 import { useClauseNames } from './clause-names.ts';
+import { Doubts } from './doubts.tsx';
 import { Instruments } from './instruments.tsx';
 import { Lapses } from './lapses.tsx';
 import { companiesLink, documentAddress, useIsClient } from './links.tsx';
@@ -163,6 +164,7 @@ const Notices = ({ view, isOtherDay }: { view: CompanyMandate; isOtherDay: boole
       {record.active === false && (
         <Notice tone="off" title="Cadastro encerrado: ninguém assina por esta empresa" />
       )}
+      <Doubts texts={view.doubts?.map(({ text }) => text) ?? []} />
       <RejectedChanges cnpj={record.cnpj} />
       {pendingChanges.map((changeId) => (
         <Notice key={changeId} tone="warn" title="Há uma alteração à espera de aprovação">

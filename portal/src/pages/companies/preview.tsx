@@ -11,6 +11,7 @@ import { RecordDifferences } from '../records/differences.tsx';
 import { Collapsed, Row } from './change-parts.tsx';
 import { useClauseNames } from './clause-names.ts';
 import { Differences } from './differences.tsx';
+import { PreviewDoubts } from './doubts.tsx';
 import { Parameters } from './parameters.tsx';
 import { Combinations, SigningTable } from './signing-table.tsx';
 import { actLines, signerLines } from './words/acts.ts';
@@ -41,6 +42,7 @@ export const Impact = ({
       />
       <OfficeChanges preview={preview} />
       <NotAnalysed preview={preview} />
+      <PreviewDoubts preview={preview} />
       <Warnings preview={preview} />
     </>
   );

@@ -4,51 +4,25 @@ import { boundsOf, grantTermOf, isSameGrant, validityOf } from '../members.ts';
 import { type Company, documentOf, type Representative } from '../schema.ts';
 import { spanOf } from '../terms.ts';
 import type { Warning } from '../warning.ts';
-import {
-  citesPowerOfAttorney,
-  isAttorneyRole,
-  isBounding,
-  isPermitting,
-  limitsHolders,
-  mayOverlap,
-} from './attorneys.ts';
-import { presumedInstrumentOf } from './holders.ts';
+import { citesPowerOfAttorney, isBounding, isPermitting, limitsHolders, mayOverlap } from './attorneys.ts';
 
 const endOf = (term: Term): number => spanOf(validityOf(term)).end;
 
 const heldPapers = (company: Company): Set<string> =>
   new Set((company.people ?? []).flatMap((entry) => boundsOf(company, entry).map(({ id }) => id)));
 
-/** Whether a power of attorney has no holder, and so may be meant for an attorney who cites none. */
-export const hasUnheldPaper = (company: Company): boolean => {
-  const held = heldPapers(company);
-  return (company.instruments ?? []).some((one) => isBounding(company, one) && !held.has(one.id));
-};
-
-/** Warns about powers of attorney and attorneys that are not linked to each other. */
+/** Warns about the rules of a power of attorney that nobody holds. */
 export const holderWarnings = (company: Company, now: number): Warning[] => {
-  const { name, instruments = [], people = [], rules = [] } = company;
+  const { name, instruments = [], rules = [] } = company;
   if (!instruments.some((one) => isBounding(company, one))) return [];
 
   const held = heldPapers(company);
-  const unheld = rules.flatMap((rule, index): Warning[] => {
+  return rules.flatMap((rule, index): Warning[] => {
     const isGrant = (isPermitting(rule) || limitsHolders(rule)) && citesPowerOfAttorney(company, rule);
     if (!isGrant || held.has(rule.instrument ?? '') || endOf(termOf(company, rule)) <= now) return [];
     const message = `nobody in ${name} holds this rule's procuração, so the rule applies to nobody; add "instrument: ${rule.instrument}" to its attorneys`;
     return [{ code: 'holder_missing', path: ['rules', index, 'instrument'], message }];
   });
-
-  const unlinked = people.flatMap((entry, index): Warning[] => {
-    if (!isAttorneyRole(entry.role) || entry.delegatedBy || citesPowerOfAttorney(company, entry)) return [];
-    const presumed = presumedInstrumentOf(company, entry);
-    const message = presumed
-      ? `this attorney of ${name} cites no procuração, so a reviewer decides whether they hold its only one; if they do, add "instrument: ${presumed.id}"`
-      : `this attorney of ${name} cites no procuração, so none empowers or bounds them; add its id as "instrument"`;
-    return endOf(termOf(company, entry)) > now
-      ? [{ code: 'attorney_unlinked', path: ['people', index], message }]
-      : [];
-  });
-  return [...unheld, ...unlinked];
 };
 
 /** Warns about each procuração that the by-laws' longest term cuts short. */

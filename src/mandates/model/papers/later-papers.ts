@@ -1,8 +1,7 @@
-import { dayInBrazil } from '../../../shared/brazil-time.ts';
 import { canonicalJson } from '../../../shared/canonical-json.ts';
 import { roleStem, usualOffices } from '../../../shared/wording/roles.ts';
-import type { Versioned } from '../holdings.ts';
 import {
+  addDays,
   chainOf,
   type Dated,
   daysOf,
@@ -20,10 +19,10 @@ import {
   type MandateRule,
   type Representative,
 } from '../schema.ts';
-import { type Confirmable, confirmationOf } from '../warning.ts';
+import { confirmationOf } from '../warning.ts';
 import { citesPowerOfAttorney, isAttorneyRole, isPermitting } from './attorneys.ts';
 
-/** Names whoever a later instrument seems to replace, and the record keeps. It changes no decision. */
+/** Finds whoever a later instrument seems to replace, and the record keeps. */
 
 const lastDayOf = (company: Company, entry: Dated): string => {
   const term = termOf(company, entry);
@@ -49,14 +48,8 @@ const isConsolidation = (company: Company, paper: Instrument): boolean => {
   return isCharter(paper) && Boolean(replacesContract || (hasGeneralRule && !paper.replacesRules));
 };
 
-const seemsToReplace = (
-  company: Company,
-  later: Instrument,
-  entry: Representative,
-  today: string,
-): boolean => {
+const seemsToReplace = (company: Company, later: Instrument, entry: Representative, day: string): boolean => {
   const start = startOf(later) ?? '';
-  const day = start > today ? start : today;
   const { from = '', until = '9' } = termOf(company, entry);
   if (start <= from || lastDayOf(company, entry) < day) return false;
 
@@ -77,31 +70,40 @@ const seemsToReplace = (
   );
 };
 
-const keptOfficers = (company: Company, today: string): Confirmable[] => {
-  const papers = (company.instruments ?? []).filter(
-    (paper) =>
-      !isPowerOfAttorney(paper) && startOf(paper) && lastDayOf(company, { instrument: paper.id }) >= today,
-  );
+/** `day` is the first on which the entry seems to be replaced. */
+type Kept = { day: string; confirmation: string };
 
-  return (company.people ?? []).flatMap((entry, index): Confirmable[] => {
+export const keptOfficers = (
+  company: Company,
+): (Kept & { entry: Representative; isAfterTerm: boolean })[] => {
+  const papers = (company.instruments ?? []).filter((paper) => !isPowerOfAttorney(paper) && startOf(paper));
+
+  return (company.people ?? []).flatMap((entry, index) => {
     const isOfficer = !isAttorneyRole(entry.role) && !citesPowerOfAttorney(company, entry);
     const isDated = entry.instrument !== undefined || entry.afterTerm !== undefined;
-    const later =
-      isOfficer &&
-      isDated &&
-      papers.find((paper) => paper.id !== entry.instrument && seemsToReplace(company, paper, entry, today));
-    if (!later) return [];
+    if (!isOfficer || !isDated) return [];
 
-    const remedy = entry.instrument
-      ? `add "${entry.instrument}" to its "replaces", or end this term`
-      : 'end this term';
-    const message = `"${later.id}" seems to replace ${entry.name} (${entry.role}), whom ${company.name} keeps in office; if it does, ${remedy}`;
+    // An officer who stays until a successor takes office is replaced when both the term and the election are past.
+    const { until } = termOf(company, entry);
+    const daysUnder = (later: Instrument): string[] => {
+      const start = startOf(later) ?? '';
+      const days = until !== undefined && until >= start ? [start, addDays(until, 1)] : [start];
+      return days.filter((day) => lastDayOf(company, { instrument: later.id }) >= day);
+    };
+    const [found] = papers
+      .filter(({ id }) => id !== entry.instrument)
+      .flatMap((later) => daysUnder(later).map((day) => ({ later, day })))
+      .filter(({ later, day }) => seemsToReplace(company, later, entry, day))
+      .sort((one, other) => one.day.localeCompare(other.day));
+    if (!found) return [];
+
     // The code stays in the record after an erasure, so it is not derived from the person.
+    const { later, day } = found;
     const confirmation = confirmationOf(
       [entry.instrument, officeOf(entry), index],
       [[later.id, startOf(later)]],
     );
-    return [{ code: 'seems_replaced', path: ['people', index], confirmation, message }];
+    return { entry, day, confirmation, isAfterTerm: day !== startOf(later) };
   });
 };
 
@@ -112,52 +114,42 @@ const wordingOf = (rule: MandateRule): string => {
   );
 };
 
+type KeptCopy = Kept & { path: ['rules' | 'people', number] };
+
 /** Returns a branch's copies of rules and officers that an instrument of its head office has replaced. */
-export const keptCopies = (branch: Company, head: Company, today: string): Confirmable[] => {
-  const warn = (
-    path: [string, number],
-    what: string,
-    copy: Dated,
-    originals: readonly Dated[] = [],
-  ): Confirmable[] => {
+export const keptCopies = (branch: Company, head: Company): KeptCopy[] => {
+  const kept = (path: KeptCopy['path'], copy: Dated, originals: readonly Dated[] = []): KeptCopy[] => {
     const lastDays = originals.map((original) => lastDayOf(head, original));
     const isReplaced = originals.some((original) => replacedAfter(head, original));
     const lastDay = lastDayOf(branch, copy);
-    if (!isReplaced || lastDay < today || lastDays.some((day) => day >= lastDay)) return [];
+    if (!isReplaced || lastDays.some((day) => day >= lastDay)) return [];
     if (
       citesPowerOfAttorney(branch, copy) ||
       lastDays.every((day) => day < (termOf(branch, copy).from ?? ''))
     )
       return [];
 
-    const message = `a later instrument of the head office seems to replace ${what}, which the record of ${branch.name} (${branch.cnpj}) keeps; if it does, end it there too`;
-    return [{ code: 'seems_replaced', path, confirmation: confirmationOf(path, lastDays), message }];
+    const day = addDays(lastDays.toSorted().at(-1) ?? '', 1);
+    return [{ path, day, confirmation: confirmationOf(path, lastDays) }];
   };
 
   const permissions = head.rules?.filter(isPermitting);
   return [
     ...(branch.rules ?? []).flatMap((rule, index) =>
       isPermitting(rule)
-        ? warn(
+        ? kept(
             ['rules', index],
-            `rule ${index + 1}`,
             rule,
             permissions?.filter((other) => wordingOf(other) === wordingOf(rule)),
           )
         : [],
     ),
     ...(branch.people ?? []).flatMap((entry, index) =>
-      warn(
+      kept(
         ['people', index],
-        `the term of ${entry.name}`,
         entry,
         head.people?.filter((other) => isSameGrant(entry, other)),
       ),
     ),
   ];
 };
-
-export const seeminglyReplaced = ({ content, headOffice }: Versioned, now: Date): Confirmable[] => [
-  ...keptOfficers(content, dayInBrazil(now)),
-  ...(headOffice ? keptCopies(content, headOffice.content, dayInBrazil(now)) : []),
-];

@@ -81,8 +81,6 @@ it('everyday papers draw no lasting warning, and orders get the signers that the
   const { stdout, stderr } = await desk.apply({ companies: [cariri, bakery, aracati] }, '--json');
   expect(JSON.parse(stdout).warnings).toEqual([]);
   expect(stderr.trimEnd().split('\n')).toEqual([
-    'Cariri: warning: instruments[0]: the procuração "conta-rita" has no end date; check that the by-laws allow that, or add "until"',
-    'Cariri: warning: instruments[1]: the procuração "credito" has no end date; check that the by-laws allow that, or add "until"',
     'Cariri: warning: instruments[0]: the procuração "conta-rita" was granted by people who, by the rules on record, may not grant one on their own',
     'Cariri: warning: instruments[1]: the procuração "credito" does not say who granted it; add "grantedBy" to have that checked',
   ]);

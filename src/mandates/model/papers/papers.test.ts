@@ -2,10 +2,11 @@ import { describe, expect, it } from 'vitest';
 import { attorney, company, cpfOf, director, now, paper, rule } from '../../../../test/mandates/records.ts';
 import { decideUnhashed, parseInput } from '../../../quorum/quorum.ts';
 import { lintMandate } from '../../analysis/lint.ts';
+import { doubtsOf } from '../../doubts/find-doubts.ts';
 import { companyAsKnown } from '../../store/known-at.ts';
 import { checkEntry } from '../check.ts';
 import { isSameOffice } from '../groups.ts';
-import { mandateOf } from '../powers.ts';
+import { mandateAsWritten } from '../powers.ts';
 import { caseFor, caseOf } from '../quorum-case.ts';
 import type { Company, MandateRule, Representative } from '../schema.ts';
 import { changeWarnings, companyWarnings } from '../warnings.ts';
@@ -21,7 +22,7 @@ const jointly = rule('*', { diretor: 1, procurador: 1 });
 const inputOf = (content: Company, at = now) => {
   expect(checkEntry('companies', content).issues).toEqual([]);
   return caseOf(
-    mandateOf({ content, version: 1 }),
+    mandateAsWritten({ content, version: 1 }),
     at,
     (id) => content.people?.find(({ cpf }) => cpf === id)?.name ?? id,
   );
@@ -116,21 +117,8 @@ describe('a procuração', () => {
   it('without a holder makes an attorney who cites none uncertain, and says what to link', () => {
     const record = company([director('R', { role: 'procurador' })], [alone('*', 'p')], paper('p'));
     expect(signers(record, loan)).toBe('undetermined');
-    expect(warnings(record)).toEqual(['holder_missing', 'attorney_unlinked']);
-  });
-
-  it('draws a warning about an earlier attorney only if it may be meant for them', () => {
-    const R = director('R', { role: 'procurador' });
-    const introduced = (...people: Representative[]): string[] =>
-      changeWarnings(
-        company([A, R], [jointly]),
-        company([A, R, ...people], [jointly, alone(loan, 'p', { prevails: false })], paper('p')),
-        new Date(now),
-      ).flatMap(({ code, path }) => (code === 'attorney_unlinked' ? path.join('.') : []));
-
-    expect(introduced(attorney('Q', 'p'))).toEqual([]);
-    expect(introduced(attorney('Q', 'p'), director('S', { role: 'procurador' }))).toEqual(['people.3']);
-    expect(introduced()).toEqual(['people.1']);
+    expect(warnings(record)).toEqual(['holder_missing']);
+    expect(doubtsOf({ content: record, version: 1 }).map(({ code }) => code)).toContain('attorney_unlinked');
   });
 });
 

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { editsOf } from '../../../../test/mandates/mistakes.ts';
 import {
   attorney,
   company,
@@ -12,10 +13,10 @@ import {
   signersIn,
 } from '../../../../test/mandates/records.ts';
 import { cnpjNumber } from '../../../../test/services/builders/document-numbers.ts';
+import { doubtsOf } from '../../doubts/find-doubts.ts';
 import { checkEntry } from '../check.ts';
-import { fewerSigners } from '../departure-warnings.ts';
 import type { Company, MandateRule, Representative } from '../schema.ts';
-import { changeWarnings, companyWarnings } from '../warnings.ts';
+import { companyWarnings } from '../warnings.ts';
 
 const power = 'sign_guarantee';
 const signers = (record: Company, more: Partial<Order> = {}) =>
@@ -26,9 +27,10 @@ const [left, entered] = [{ until: '2026-03-31' }, { from: '2026-04-01' }];
 const allPartners: MandateRule = { power: '*', allow: [{ sócio: 'all' }] };
 const [A, B, C] = [partner('A', 50), partner('B', 30), partner('C', 20, left)];
 const codesOf = (content: Company): string[] =>
-  [...companyWarnings(content, new Date(now)), ...fewerSigners({ content, version: 1 }, new Date(now))].map(
-    ({ code }) => code,
-  );
+  [
+    ...companyWarnings(content, new Date(now)),
+    ...doubtsOf({ content, version: 1 }).filter(({ code }) => code !== 'acts_unnamed'),
+  ].map(({ code }) => code);
 
 describe.each([
   ['allow', allPartners],
@@ -55,13 +57,13 @@ describe.each([
       'they went to a role that the rule does not count',
       [A, B, C, partner('N', 20, { ...entered, role: 'espólio' })],
       'A+B',
-      ['fewer_signers'],
+      ['partner_left'],
     ],
     [
       'the record has no quotas',
       [partner('A'), partner('B'), partner('C', 0, left)],
       'A+B',
-      ['fewer_signers'],
+      ['partner_left'],
     ],
   ])('when %s', (_, people, expected, codes) => {
     const record = company(people, [clause]);
@@ -115,12 +117,12 @@ it('the remaining partners cannot avoid the review by naming an attorney', () =>
   expect(signers(granted('2026-03-01', 'ABC'))).toBe('P');
 });
 
-it("deleting a partner's entry draws a warning, unless the others now hold her quotas", () => {
+it("deleting a partner's entry is a doubt, unless the others now hold her quotas", () => {
   const before = company([A, B, partner('C', 20)], [allPartners]);
   const codes = (...people: Representative[]) =>
-    changeWarnings(before, { ...before, people }, new Date(now)).map(({ code }) => code);
+    editsOf(before, { ...before, people }).map(({ code }) => code);
 
-  expect(codes(A, B)).toEqual(['fewer_signers']);
+  expect(codes(A, B)).toEqual(['partner_removed']);
   expect(codes(A, partner('B', 50))).toEqual([]);
 });
 

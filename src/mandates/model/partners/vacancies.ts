@@ -25,7 +25,7 @@ import { capitalAt, heldAt, periodsOf, type StatedCapital } from './capital.ts';
 export type Vacancy = Span & { count: number };
 
 /** Removes the overlap when a seller's last day is the buyer's first, so that the shares are not counted twice. */
-const withoutHandovers = (shareholdings: readonly Office[]): Office[] =>
+export const withoutHandovers = (shareholdings: readonly Office[]): Office[] =>
   shareholdings.map((office) => {
     const next = shareholdings.find(
       ({ start }) => start > office.start && isHandover({ start, end: office.end }),

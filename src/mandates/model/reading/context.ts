@@ -1,6 +1,6 @@
 import type { Restriction, Rule } from '../../../quorum/contract.ts';
 import type { Reach } from '../../../quorum/quorum.ts';
-import type { Company, Path } from '../schema.ts';
+import type { Company, MandateRule, Path } from '../schema.ts';
 import type { Officers } from './grantors.ts';
 import { type ImpliedAct, ownDebt } from './implied-acts.ts';
 import { coversAct, type RoleWording, type Stated } from './wording.ts';
@@ -53,7 +53,11 @@ export const reachOf = ({ power, exceptPowers, channels, products, band, from, t
   ) as Reach;
 
 /** Returns a restriction's own acts, then each act that implies one of them. */
-export const targetsOf = ({ implied }: Context, { written }: Stated, reach: Reach): Target[] => {
+export const targetsOf = (
+  { implied }: Pick<Context, 'implied'>,
+  { written }: { written: Pick<MandateRule, 'power'> },
+  reach: Reach,
+): Target[] => {
   const { exceptPowers: _, ...rest } = reach;
   const isNamed = (act: string): boolean => coversAct(reach, act) || [written.power].flat().includes(act);
   const implying = implied.filter(({ act, also }) => coversAct(reach, also) && !isNamed(act));

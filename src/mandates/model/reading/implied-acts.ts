@@ -37,6 +37,9 @@ export const questionPrefix = 'revisao:';
 
 export const isQuestion = (fact: string): boolean => fact.includes(questionPrefix);
 
+/** The question whether a record is right as it is written. The doubt's confirmation follows. */
+export const doubtPrefix = `${questionPrefix}duvida-`;
+
 export const ownDebt = {
   id: `${questionPrefix}divida-propria`,
   text: 'confirmação de que o imóvel garante dívida da própria empresa, e não de terceiro',

@@ -99,7 +99,7 @@ export const signersOfRule = (rule: Rule): Alternative[] => {
   }));
 };
 
-const isAtLeast = (own: Requirement, other: Requirement): boolean => {
+export const isAtLeast = (own: Requirement, other: Requirement): boolean => {
   if (other.min === 1 && !other.by) return true;
   if (own.by !== other.by) return false;
   if (own.min === 'all' || own.min === other.min) return true;

@@ -6,13 +6,12 @@ import { Notice } from '../../../parts/notice.tsx';
 import type { Sentence } from '../../../parts/paper/sentences.ts';
 import { lineKey } from '../proposal/entry-key.ts';
 import { quotationOf } from '../proposal/from-paper.ts';
-import { withInstrument } from './company-form.ts';
 import styles from './editor.module.css';
 import { EntryList } from './entry-list.tsx';
-import { type Unmentioned, unmentionedActs, withLegalDefault } from './open-questions.ts';
+import { type Unmentioned, unmentionedActs, withGeneralSigners, withLegalDefault } from './open-questions.ts';
 import { AttorneysTerm, markedPapers, PaperMarks } from './paper-marks.tsx';
 import { RowErrors } from './row-box.tsx';
-import { type Row, rowsIn, withValue } from './rows.ts';
+import { type Row, rowsIn } from './rows.ts';
 import type { Converted, Editor } from './use-editor.ts';
 
 const unconvertedWords: Names = {
@@ -64,8 +63,7 @@ const UnmentionedQuestion = ({
     'Tem cláusula própria': () =>
       add('rules', instrument, { power: acts, ...(sentence && quotationOf(sentence)) }),
     'Não fala disso': () => onChange(withLegalDefault(form, question)),
-    'Permite, como os demais atos': () =>
-      onChange(withInstrument(form, instrument, withValue(instrument, name, 'allowed'))),
+    'Permite, como os demais atos': () => onChange(withGeneralSigners(form, question)),
   };
 
   return (

@@ -176,7 +176,7 @@ export const paperFields = ({
     follow: ({ values }, choices): Values => {
       const reserved = reservedActs.filter((act) => choices.powers.some(({ value }) => value === act));
       if (textsIn(values, 'powers').includes('*'))
-        return { barred: [...new Set([...textsIn(values, 'barred'), ...reserved])] };
+        return { reserved, barred: [...new Set([...textsIn(values, 'barred'), ...reserved])] };
       return previous ? {} : { barred: [] };
     },
   }),
@@ -347,6 +347,26 @@ const rulesOf = (
   ];
 };
 
+/**
+ * Returns a rule that names the acts which need express powers, and which the clerk took off the barred ones. Any holder
+ * meets it, so it only records that the paper grants them.
+ */
+const expressGrantOf = (
+  { paper, holders }: GrantForm,
+  { id, powers }: MandateInstrument,
+  own: readonly MandateRule[],
+): MandateRule[] => {
+  const named = own.flatMap(({ power }) => power);
+  const power = textsIn(paper.values, 'reserved').filter(
+    (act) => !grantSubjects.otherActs.includes(act) && !named.includes(act),
+  );
+  const roles = new Set(holders.map(({ values }) => textIn(values, 'role')));
+
+  return !powers && power.length > 0
+    ? [{ instrument: id, power, require: [...roles].map((own) => ({ [own]: 1 })) }]
+    : [];
+};
+
 /** Adds the power of attorney to a company's record. One that it renews stays in force until its own end. */
 export const granted = (record: MandateCompany, form: GrantForm): MandateCompany => {
   const { instruments = [], people = [], rules = [] } = record;
@@ -369,11 +389,13 @@ export const granted = (record: MandateCompany, form: GrantForm): MandateCompany
   const bars: MandateRule[] =
     barred.length > 0 ? [{ power: barred, forbid: true, binds: 'holders', instrument: paper.id }] : [];
 
+  const own = [...rulesOf(record, form, paper, { aloneUpTo, thresholds } as Amounts), ...bars];
+
   return {
     ...record,
     instruments: [...instruments, paper],
     people: [...people, ...holders],
-    rules: [...rules, ...rulesOf(record, form, paper, { aloneUpTo, thresholds } as Amounts), ...bars],
+    rules: [...rules, ...own, ...expressGrantOf(form, paper, own)],
   };
 };
 

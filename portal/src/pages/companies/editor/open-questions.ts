@@ -53,7 +53,6 @@ export const authorisations: Readonly<Record<string, string>> = {
   ata: 'autorização dos sócios ou da assembleia',
 };
 
-/** `name` is the value of the instrument's row that says `allowed` once the clerk has confirmed the acts. */
 export type Unmentioned = { name: string; acts: string[]; instrument: Row; pointer: string };
 
 /** Returns the guarantees and real estate that new by-laws would permit only as part of "all acts". */
@@ -91,7 +90,7 @@ export const unmentionedActs = (
         instrument,
         pointer: `${recordPointer}/rules/${name}-${instrument.id}`,
       }))
-      .filter(({ name, acts }) => acts.length > 0 && values[name] !== 'allowed');
+      .filter(({ acts }) => acts.length > 0);
   });
 };
 
@@ -136,6 +135,34 @@ export const withLegalDefault = (form: Row, { acts, instrument }: Unmentioned): 
     isWaivable: 'on',
     unless,
   });
+};
+
+const ownDebt = 'o imóvel garante dívida da própria empresa';
+
+/** Repeats each general clause of the by-laws for these acts, so that the record says that its signers may sign them. */
+export const withGeneralSigners = (form: Row, { acts, instrument }: Unmentioned): Row => {
+  const { rules = [] } = recordOf(form);
+  const isGeneral = (index: number): boolean =>
+    rules[index]?.instrument === instrument.values.id && rules[index]?.power === '*' && !!rules[index]?.allow;
+
+  const copies = rowsIn(form.values, 'rules')
+    .filter((_, index) => isGeneral(index))
+    .flatMap(({ values }) => {
+      const excepted = textsIn(values, 'exceptPowers');
+      const power = acts.filter((act) => !excepted.includes(act));
+      const copy = { ...values, id: '', exceptPowers: [] };
+      // Those who may not give guarantees may mortgage only for the company's own debts.
+      const conditional = power.filter(
+        (act) => act === 'encumber_real_estate' && excepted.includes('sign_guarantee'),
+      );
+      return [
+        { ...copy, power: power.filter((act) => !conditional.includes(act)) },
+        { ...copy, power: conditional, needs: [...textsIn(values, 'needs'), ownDebt] },
+      ];
+    });
+  return copies
+    .filter(({ power }) => power.length > 0)
+    .reduce((extended, values) => addEntry(extended, 'rules', instrument, values), form);
 };
 
 /** `summary` is the text to show outside the question's form field, such as "Ana Lima: falta preencher". */

@@ -7,14 +7,7 @@ import type { List } from './company-form.ts';
 import { textsIn, withValue } from './rows.ts';
 import type { Editor } from './use-editor.ts';
 
-const descriptions: Readonly<Record<string, string>> = {
-  two_readings:
-    'Há duas leituras, e hoje vale aquela em que mais pessoas assinam. Editar uma cláusula adota a mais restrita.',
-  seems_replaced: 'Um documento posterior parece encerrar estes poderes, que o cadastro mantém.',
-  fewer_signers: 'Com uma saída, menos pessoas bastam. Se o documento fixa o número, escreva-o na cláusula.',
-};
-
-/** Lets the clerk confirm the entries that the work list doubts, as they are stored. */
+/** Lets the clerk confirm the doubts about the stored record. */
 export const OpenReadings = ({
   editor: { form, names, converted, onChange },
   stored,
@@ -51,11 +44,11 @@ export const OpenReadings = ({
 
   return (
     <Notice tone="warn" title="Confira com os documentos: edite, ou marque o que está certo como está">
-      {open.map(({ code, field, confirmation }) => (
+      {open.map(({ field, text, confirmation }) => (
         <Checkbox
           key={`${field} ${confirmation}`}
           label={labelOf(field)}
-          description={descriptions[code]}
+          description={text}
           checked={confirmed.includes(confirmation)}
           onChange={() => toggle(confirmation)}
         />

@@ -16,7 +16,7 @@ type Finding = MandatePreview['findings'][number];
 
 /** Each warning says what is wrong, and then what to do. */
 const warnings: Names = {
-  term_still_in_force:
+  attorney_term_kept:
     'Continua podendo assinar depois do novo último dia, porque o cadastro prorroga o mandato. Se deixou o cargo, retire a prorrogação.',
   restriction_kept:
     'Uma revogação, suspensão, falecimento, incapacidade ou encerramento que a proposta omite continua no cadastro. Para retirar, apague o dado no registro em que ele consta.',
@@ -38,14 +38,8 @@ const warnings: Names = {
     'Ninguém consegue assinar com esta exigência. Cadastre as pessoas que ela pede, com o mesmo cargo ou título, e uma permissão para o ato.',
   grant_act_unusable:
     'A procuração outorga este ato, mas os outorgados não podem assiná-lo. Inclua procuradores nas regras, se o contrato social ou o estatuto os cita, ou marque-as como delegáveis, se ele é omisso. Se a procuração vai além dele, deixe como está.',
-  mortgage_unrestricted:
-    'Esta regra restringe a venda de imóveis, e nenhuma trata de onerá-los. Inclua “Onerar imóvel”, salvo se o documento o permite (Código Civil, art. 1.420).',
-  two_readings:
-    'Há duas leituras, e pela mais restrita menos pessoas assinam. Confira no documento: converta o cadastro ou confirme-o como está.',
-  seems_replaced:
-    'Um documento posterior parece encerrar estes poderes, que o cadastro mantém. Encerre-os ou confirme o cadastro.',
   fewer_signers:
-    'Com uma saída, menos pessoas bastam para “todos” ou “a maioria”. Se o documento fixa o número, escreva-o na cláusula. Senão, cadastre quem sucede ou confirme o cadastro. Se são sócios, informe as quotas de cada um.',
+    'Com uma saída, menos pessoas bastam para “todos” ou “a maioria”. Se o documento fixa o número, escreva-o na cláusula. Senão, cadastre quem sucede ou confirme o cadastro.',
   quotas_unassigned:
     'Há quotas sem titular. O sócio que saiu continua contando, e um revisor decide se os demais bastam. Cadastre quem ficou com as quotas, ou informe no documento o total de quotas após a redução do capital. Se as quotas dos demais já incluem as dele, informe esse total no documento da saída.',
   board_gap:
@@ -60,21 +54,13 @@ const warnings: Names = {
     'O contrato social ou o estatuto limita o prazo das procurações, e esta só vale até esse limite. Sem data, ela depende de revisão. Informe a data e um prazo dentro do limite.',
   holder_missing:
     'Nenhum representante cita a procuração desta regra, e ela não se aplica a ninguém. Inclua os outorgados.',
-  attorney_unlinked:
-    'Esta pessoa não cita uma procuração. Indique qual é: até lá, não assina por ela sem revisão.',
   prohibition_binds_all:
     'Esta proibição vale para toda a empresa, inclusive os administradores. Diga, na regra, se ela vale só para os outorgados.',
   title_unconfirmed: 'Este cargo parece um título. Informe o cargo e o título em separado.',
-  grant_unbounded:
-    'A procuração não limita os atos: os outorgados assinam tudo o que o contrato social ou o estatuto admite a procuradores. Confira se o documento dá poderes tão amplos.',
-  grant_general:
-    'Com “todos os atos”, os outorgados podem tomar empréstimos, prestar garantias ou dispor de imóveis. Poderes gerais só dão a administração: vede os atos que a procuração não concede expressamente.',
   grant_act_uncovered:
     'A procuração outorga mais atos do que as regras dela cobrem, e nesses os outorgados não assinam. Inclua-os numa regra da procuração, ou retire-os dos poderes outorgados.',
   grant_amount_uncovered:
     'A procuração admite valores que as regras dela não cobrem, e nesses os outorgados não assinam. Corrija o valor na regra ou na procuração.',
-  older_rule_remains:
-    'Uma regra anterior ainda permite assinar com menos pessoas do que esta alteração. Se a alteração a substitui, indique isso ou encerre a regra.',
   grant_revoked:
     'Um outorgado teve os poderes revogados depois desta procuração, e volta a assinar por ela. Se a revogação a alcança, peça uma nova procuração.',
   grantors_missing: 'Não consta quem outorgou a procuração. Confira no documento se podia outorgá-la.',
@@ -89,8 +75,6 @@ const warnings: Names = {
   role_not_named: 'Nenhuma regra cita este cargo. Confira a grafia.',
   delegation_undated:
     'Quem substabelece tem mais de um mandato. Sem “Desde”, vale o mais antigo. Informe a data.',
-  delegation_unlinked:
-    'Falta “Substabelecido por”. Sem isso, os limites e a revogação de quem substabelece não valem para esta pessoa. Informe quem substabelece.',
   capital_incomplete:
     'Parte do capital está sem titular vigente, e continua contando para a maioria. Cadastre quem detém essas quotas.',
   rule_ended: 'Esta regra já venceu. Confira o prazo dela.',
@@ -115,7 +99,6 @@ const remarks: Names = {
   unread_rule: 'Um revisor precisa ler esta regra.',
   clause_binds: 'Esta regra manda as ordens para revisão, mesmo as que outra regra permite.',
   unread_restriction: 'Esta proibição manda as ordens para revisão.',
-  grant_open_ended: 'A procuração não tem prazo. Confira se o contrato social ou o estatuto admite isso.',
   not_fully_checked: 'As regras são extensas demais para uma conferência completa.',
 };
 
@@ -156,12 +139,13 @@ export const findingWords = (finding: Finding, names: Names): string => {
   return given([about, specific ?? warnings[code] ?? remarks[code] ?? message]).join(': ');
 };
 
-/** Separates the findings that ask for an action from the others, and words each once. */
+/** Separates the doubts, and the notes that ask for an action, from the other notes. It words each note once. */
 export const sortFindings = ({ findings, names }: Pick<MandatePreview, 'findings' | 'names'>) => {
-  const shown = shownFindings(findings);
+  const shown = shownFindings(findings).filter(({ confirmation }) => !confirmation);
   const worded = (list: Finding[]): string[] => [...new Set(list.map((one) => findingWords(one, names)))];
 
   return {
+    doubts: findings.filter(({ confirmation }) => confirmation),
     warnings: worded(shown.filter(({ code }) => !remarks[code])),
     remarks: worded(shown.filter(({ code }) => remarks[code])),
   };

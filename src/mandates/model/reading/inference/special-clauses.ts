@@ -1,4 +1,4 @@
-import { datesOf, intersection, spanOf } from '../../terms.ts';
+import { datesOf, hullOf, intersection, spanOf } from '../../terms.ts';
 import {
   admits,
   comparisons,
@@ -45,11 +45,7 @@ const laxerThan = ({ rule: own }: Stated, others: readonly Stated[], rolesOf: Ro
 
 /** A clause that is special only beside other rules is so for as long as they last. */
 const besideThese = ({ rule }: Stated, others: readonly Stated[], isExclusive: boolean): SpecialClause => {
-  const spans = others.map((other) => spanOf(other.rule));
-  const hull = {
-    start: Math.min(...spans.map(({ start }) => start)),
-    end: Math.max(...spans.map(({ end }) => end)),
-  };
+  const hull = hullOf(others.map((other) => spanOf(other.rule)));
   const { from, to } = datesOf(intersection(spanOf(rule), hull));
   return { ...(from && { from }), ...(to && { to }), isExclusive };
 };
