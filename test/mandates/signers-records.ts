@@ -1,5 +1,5 @@
 /** Seeded random records in the `signers` spelling, with overlapping rules, dates, branches and holdings. */
-import type { Party } from '../../src/mandates/conversion/propose.ts';
+import type { Party } from '../../src/mandates/doubts/open-doubts.ts';
 import { checkEntry } from '../../src/mandates/model/check.ts';
 import type { Company, MandateRule } from '../../src/mandates/model/schema.ts';
 import type { QuorumInput } from '../../src/quorum/contract.ts';

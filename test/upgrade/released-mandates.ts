@@ -1,9 +1,10 @@
 // Stored records in the `signers` spelling get the answers of a release, by its own compiler and engine, except where a
-// wrong result was corrected. A correction never lets a new set sign.
+// wrong result was corrected or a doubt makes signers wait. Neither lets a new set sign.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import type { Party } from '../../src/mandates/conversion/propose.ts';
+import { doubtsOf } from '../../src/mandates/doubts/find-doubts.ts';
+import type { Party } from '../../src/mandates/doubts/open-doubts.ts';
 import type { Company } from '../../src/mandates/model/schema.ts';
 import type { QuorumInput } from '../../src/quorum/contract.ts';
 import { cpfOf, now } from '../mandates/records.ts';
@@ -14,9 +15,9 @@ const records = 2_000;
 
 type Answer = { verdict: string; sets: string[][] };
 
-const openDecider = async (root: string) => {
+const openDecider = async (root: string, compiler = 'mandateOf') => {
   const load = (path: string) => import(join(root, 'src', path));
-  const { mandateOf } = await load('mandates/model/powers.ts');
+  const { [compiler]: mandateOf } = await load('mandates/model/powers.ts');
   const { caseOf, caseFor } = await load('mandates/model/quorum-case.ts');
   const { decideUnhashed } = await load('quorum/quorum.ts');
 
@@ -44,17 +45,28 @@ const isCorrected = ({ rules = [], instruments = [] }: Company, lost: string[][]
   lost.every((set) => set.some((person) => attorneys.includes(person)));
 
 export const compareReleasedMandates = async (version: Version): Promise<void> => {
-  const [released, current] = [await openDecider(installRelease(version)), await openDecider(checkout)];
-  const counts = { quorum: 0, other: 0, corrected: 0 };
+  const [released, current] = [
+    await openDecider(installRelease(version)),
+    await openDecider(checkout, 'mandateAsWritten'),
+  ];
+  const withDoubts = await openDecider(checkout);
+  const counts = { quorum: 0, other: 0, corrected: 0, withoutDoubts: 0 };
   const wrong: string[] = [];
 
   for (let seed = 0; seed < records; seed++) {
     const { record, party } = signersCase(seed);
     const approval = [true, true, null, false][seed % 4];
     const [before, after] = [released(party, approval), current(party, approval)];
+    const decided = withDoubts(party, approval);
+    const hasDoubts = [party.own, ...party.holdings.values()].some((one) => doubtsOf(one).length > 0);
+    if (!hasDoubts) {
+      assert.deepEqual(decided, after, `seed ${seed}`);
+      counts.withoutDoubts += 1;
+    }
 
     for (const [index, act] of acts.entries()) {
       const [old, next] = [before[index], after[index]];
+      assert.deepEqual(missingFrom(decided[index], next), [], `seed ${seed}: a doubt lets a new set sign`);
 
       if (isDeepStrictEqual(old, next)) {
         counts[old.verdict === 'quorum' ? 'quorum' : 'other'] += 1;
