@@ -26,7 +26,10 @@ const notRunnable = [
  * Text of the examples that an upgrade step of the changelog replaces, by page. Each entry must match, so that none
  * outlives its release.
  */
-const replaced: Record<string, [before: string, after: string][]> = {};
+const replaced: Record<string, [before: string, after: string][]> = {
+  // Its company names neither guarantees nor real estate, so those acts wait for a review, and are listed apart.
+  'docs/desk/mandates.md': [['all powers, above R$ 50.000,00:', 'other powers, above R$ 50.000,00:']],
+};
 
 const git = (...args: string[]): Buffer => execFileSync('git', args, { cwd: checkout, maxBuffer: 64 << 20 });
 
