@@ -1,5 +1,5 @@
 import type { DuckDBConnection } from '@duckdb/node-api';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { allRows, openDuckDb } from './session.ts';
 import { openStream } from './stream.ts';
 
@@ -40,4 +40,21 @@ it('leaves the connection as it was, also if the rows are not read or the query 
 
   await expect(openStream(session.connection, 'FROM missing')).rejects.toThrow('missing');
   expect(await preservesOrder(session.connection)).toBe(false);
+});
+
+// Closing a running query blocks the main thread, and so the server of byte ranges that the query may wait for.
+it('ends a query that is left early before it closes the result', async () => {
+  await using session = await openDuckDb();
+  const result = await openStream(session.connection, 'FROM range(1_000_000_000_000)');
+  await result.fetchChunk();
+
+  const fetchChunk = vi.spyOn(result, 'fetchChunk');
+  const closeSync = vi.spyOn(result, 'closeSync');
+  await result[Symbol.asyncDispose]();
+
+  expect(fetchChunk.mock.settledResults.at(-1)).toMatchObject({
+    type: 'rejected',
+    value: { message: expect.stringMatching(/interrupt/i) },
+  });
+  expect(closeSync).toHaveBeenCalledAfter(fetchChunk);
 });
