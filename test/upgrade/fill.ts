@@ -15,6 +15,10 @@ export const prepareStores = async (
   stack: AsyncDisposableStack,
 ): Promise<void> => {
   mkdirSync(join(site.folder, 'signed'), { recursive: true });
+  // Loading the sandbox's years of data would take most of the test's time.
+  if (isSince(version, '0.10.0')) {
+    site.env.LASTRO_SANDBOX_PIPELINES = 'false';
+  }
 
   for (const [, { prepare }] of Object.values(storesOf(version)).flat()) {
     await prepare?.(site, stack);

@@ -75,6 +75,7 @@ const followManual = ({ root, site }: Lastro): string => {
 
 export const rollBack = async (version: Version, folder: string): Promise<void> => {
   const site = await newSite(folder);
+  Object.assign(site.env, { LASTRO_SANDBOX_PIPELINES: 'false', BCB_SGS_URL: '' });
   await using old = openLastro(installRelease(version), site);
   await using current = openLastro(checkout, site);
   for (const [path, content] of Object.entries(files)) {
