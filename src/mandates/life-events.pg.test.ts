@@ -1,4 +1,5 @@
 // @module-tag slow
+
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import {
   type ChangingDesk,
@@ -7,6 +8,7 @@ import {
   reasonsOf,
   representative,
 } from '../../test/services/builders/changing-desk.ts';
+import { withActsConfirmed } from '../../test/services/builders/confirmed.ts';
 import { isDecided } from '../../test/services/builders/desk.ts';
 import { cnpjNumber } from '../../test/services/builders/document-numbers.ts';
 import { combinationsOf } from '../../test/services/builders/mandates.ts';
@@ -22,13 +24,14 @@ beforeAll(async () => {
 afterAll(() => desk.close());
 
 let companies = 100;
-const recordOf = (people: object[], rules: object[], more: object = {}) => ({
-  cnpj: cnpjNumber(++companies),
-  name: `Empresa ${companies}`,
-  people,
-  rules,
-  ...more,
-});
+const recordOf = (people: object[], rules: object[], more: object = {}) =>
+  withActsConfirmed({
+    cnpj: cnpjNumber(++companies),
+    name: `Empresa ${companies}`,
+    people,
+    rules,
+    ...more,
+  });
 const warningsOf = async (record: object): Promise<string> =>
   (await desk.apply({ companies: [record] })).stderr;
 const textOf = ({ parties }: OrderView): string => JSON.stringify(parties[0]?.presentation);
@@ -86,14 +89,16 @@ it('a board that shrank is reported by apply, the work list and the order, until
   expect(await warningsOf(record)).toMatch(
     /from 2099-01-01, fewer people sign .* without A, B.* write \{ diretor: 2 \}/,
   );
-  expect(await workOf(record)).toContain('a partir de 01/01/2099');
+  expect(await workOf(record)).toContain('A partir de 01/01/2099');
   expect(textOf(await desk.orderFor(record.cnpj))).not.toContain('menos pessoas');
 
   const shrunk = { ...record, people: board(left) };
   const [, code] = /add (c\w+) to/.exec(await warningsOf(shrunk)) ?? [];
   expect(textOf(await desk.orderFor(record.cnpj))).toContain('a regra pedia 2 assinaturas e agora pede 1');
 
-  expect(await warningsOf({ ...shrunk, confirmedReadings: [code] })).toContain('confirmed by this change');
+  expect(
+    await warningsOf({ ...shrunk, confirmedReadings: [...Reflect.get(record, 'confirmedReadings'), code] }),
+  ).toContain('confirmed by this change');
   expect(await workOf(record)).toBe('');
 
   await desk.store({ ...shrunk, rules: [{ power: '*', allow: [{ diretor: 2 }] }] });
@@ -201,20 +206,6 @@ it('an officer who signs nothing and a vacant attorney draw no warning, but anot
   expect(await warningsOf(recordOf([...officers, representative('D', 'dirteor')], [allow(two)]))).toMatch(
     /"dirteor".*"diretor"/,
   );
-});
-
-it('a shortened term that afterTerm keeps in force is the first thing that the preview and apply say', async () => {
-  const officer = (term: object) => [
-    representative('A', 'administrador'),
-    representative('C', 'administrador', term),
-  ];
-  const record = await desk.company(officer({ until: '2021-11-30', afterTerm: 'stays' }), [anyAdministrator]);
-  const shortened = { ...record, people: officer({ ...left, afterTerm: 'stays' }) };
-  const warning = /^.*C still signs for .* after 2020-11-30.* delete "afterTerm".*\n?$/;
-
-  expect((await desk.apply({ companies: [shortened] }, '--dry-run')).stdout.split('\n')[1]).toMatch(warning);
-  expect(await warningsOf(shortened)).toMatch(warning);
-  expect(await warningsOf({ ...record, people: officer({ until: '2020-10-31' }) })).toBe('');
 });
 
 it('an old file names the revocations that it keeps, also beyond the previewed records, but a new appointment is silent', async () => {

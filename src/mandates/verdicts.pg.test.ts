@@ -1,6 +1,8 @@
 // @module-tag slow
 // @module-tag extended
+
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { withActsConfirmed } from '../../test/services/builders/confirmed.ts';
 import { cnpjNumber } from '../../test/services/builders/document-numbers.ts';
 import {
   combinationsOf,
@@ -68,7 +70,7 @@ beforeAll(async () => {
     { cpf: cpf('M'), name: 'M', born: day(-5_000) },
   ];
   const powers = [{ key: 'sell_asset', name: 'Vender bens', hasAmount: true }];
-  const applied = await desk.apply({ companies, people, powers });
+  const applied = await desk.apply({ companies: companies.map(withActsConfirmed), people, powers });
   expect(applied.stdout, applied.stderr).toContain(`companies: ${companies.length} new`);
   warnings = applied.stderr;
 });

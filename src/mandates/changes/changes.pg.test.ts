@@ -1,6 +1,8 @@
 // @module-tag slow
+
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { mintToken } from '../../../sandbox/token.ts';
+import { withActsConfirmed } from '../../../test/services/builders/confirmed.ts';
 import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
 import {
   combinationsOf,
@@ -29,7 +31,7 @@ afterAll(() => desk.close());
 
 const inDays = (days: number): string => dayInBrazil(new Date(Date.now() + days * 86_400_000));
 const stored = async (n: number, more: object = {}) => {
-  await desk.apply({ companies: [company(n, more)] });
+  await desk.apply({ companies: [withActsConfirmed(company(n, more))] });
   return cnpjNumber(n);
 };
 const propose = (records: object, more: object = {}, as = author) =>
@@ -207,7 +209,9 @@ describe("a company's page", () => {
     const signing = (rule: object, as = author) =>
       desk.call('POST', '/v1/mandates/changes/signing', {
         as,
-        body: { company: { cnpj, name: 'Rascunho', people, rules: [{ power: '*', ...rule }] } },
+        body: {
+          company: withActsConfirmed({ cnpj, name: 'Rascunho', people, rules: [{ power: '*', ...rule }] }),
+        },
       });
     const rule = { template: 'isoladamente', with: { administradores: 'diretor' } };
     expect((await signing(rule)).body).toMatchObject({ mergedSigning: [{ combinations: [['Ana']] }] });

@@ -2,7 +2,11 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { runCommand } from '../../../test/services/builders/command-line.ts';
 import { demo } from '../../../test/services/builders/desk.ts';
 import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
-import { type MandatesDesk, openMandatesDesk } from '../../../test/services/builders/mandates.ts';
+import {
+  type MandatesDesk,
+  ofGraveActs,
+  openMandatesDesk,
+} from '../../../test/services/builders/mandates.ts';
 import { type StandInIssuer, startIssuer } from '../../../test/services/servers/issuer.ts';
 import { register } from '../../entry/commands/access.ts';
 import { PartnerUnavailable } from '../../partners/partners.ts';
@@ -52,7 +56,7 @@ describe('the first record of a company', () => {
 
   it("reports that a company's first stored mandate replaces nothing if the partner system does not know the company", async () => {
     const change = await propose(
-      { companies: [{ ...newcomer, cnpj: cnpjNumber(1) }] },
+      { companies: [{ ...newcomer, rules: [...newcomer.rules, ofGraveActs], cnpj: cnpjNumber(1) }] },
       await person('ana', 'CRD02'),
     );
     expect(change.records[0]).toMatchObject({ comparedWith: 'nothing', loses: [], findings: [] });

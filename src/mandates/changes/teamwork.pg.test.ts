@@ -1,5 +1,7 @@
 // @module-tag slow
+
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { withActsConfirmed } from '../../../test/services/builders/confirmed.ts';
 import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
 import { type MandatesDesk, openMandatesDesk, pdfOf } from '../../../test/services/builders/mandates.ts';
 import { ana, bia, caio, company, person, rules } from '../../../test/services/builders/sample-company.ts';
@@ -230,7 +232,7 @@ it("a person's powers name the acts that they cannot sign as exceptions", async 
     { power: '*', signers: [{ diretor: 1 }] },
     { power: 'sell_real_estate', forbid: true },
   ];
-  await desk.apply({ companies: [company(40, { people: [sole], rules: barred })] });
+  await desk.apply({ companies: [withActsConfirmed(company(40, { people: [sole], rules: barred }))] });
 
   expect((await post('/mandates/people/powers', { cpf: sole.cpf })).body).toMatchObject({
     companies: [{ acts: [{ act: 'Demais atos, exceto Alienar imóvel', signers: ['isoladamente'] }] }],

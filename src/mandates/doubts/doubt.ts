@@ -26,6 +26,8 @@ export type ActsWait = {
   kind: 'acts';
   reach: Reach;
   for?: string | undefined;
+  /** The acts that have waits of their own, and so need none for implying this one. */
+  beside?: string[];
   /** Only the holders of the instrument at this position wait. */
   instrument?: number;
   stricter?:

@@ -26,6 +26,7 @@ afterAll(() => desk.close());
 
 const administrators = [representative('A', 'administrador'), representative('B', 'administrador')];
 const anyAdministrator = { power: '*', allow: [{ administrador: 1 }] };
+const unconfirmed = { confirmedReadings: undefined };
 const twoAbove = { power: '*', above: '1000.00', allow: [{ administrador: 2 }] };
 
 const doubtsIn = async (companies: object[], ...flags: string[]): Promise<StagedDoubt[]> =>
@@ -91,7 +92,7 @@ it('those who meet both readings sign at once, and the others wait with the sent
 });
 
 it('a sale under general powers waits until a rule names it, and a loan does not', async () => {
-  const record = await desk.company(administrators, [anyAdministrator]);
+  const record = await desk.company(administrators, [anyAdministrator], unconfirmed);
   expect(combinationsOf(await desk.orderFor(record.cnpj))).toEqual(['A', 'B']);
   const sale = await desk.orderFor(record.cnpj, { power: 'sell_real_estate' });
   expect(sale.waiting?.reason).toBe('needs_review');
@@ -110,7 +111,7 @@ it('the holders of all the capital sell without a review', async () => {
     representative('B', 'administrador'),
     representative('C', 'sócio', { weight: 40 }),
   ];
-  const { cnpj } = await desk.company(partners, [anyAdministrator]);
+  const { cnpj } = await desk.company(partners, [anyAdministrator], unconfirmed);
   expect(combinationsOf(await desk.orderFor(cnpj, { power: 'sell_real_estate' }))).toEqual(['A + C']);
 });
 
@@ -123,7 +124,7 @@ it("an act of the installation's own that is also a guarantee waits like one", a
   await desk.apply({
     powers: [...usual, { key: 'carta_de_fianca', name: 'Carta de fiança', alsoIs: ['sign_guarantee'] }],
   });
-  const { cnpj } = await desk.company(administrators, [anyAdministrator]);
+  const { cnpj } = await desk.company(administrators, [anyAdministrator], unconfirmed);
   expect((await desk.orderFor(cnpj, { power: 'carta_de_fianca' })).waiting?.reason).toBe('needs_review');
 });
 

@@ -97,6 +97,7 @@ export const unnamedActDoubts = (examined: Examined, isCapitalInDoubt: boolean):
         (power): ActsWait => ({
           kind: 'acts',
           reach: { power, ...datesOf(part) },
+          beside: acts,
           ...(allOf.length > 0 && { stricter: { allOf } }),
         }),
       ),

@@ -61,7 +61,10 @@ afterAll(() => desk.close());
 const page = (company: string, query = '') =>
   desk.call<CompanyView>('GET', `/v1/mandates/companies/${company}${query}`, { as: staff });
 const signers = async (company: string, query = '') =>
-  (await page(company, query)).body.signing[0]?.combinations.flat().sort();
+  (await page(company, query)).body.signing
+    .find(({ power }) => power === null)
+    ?.combinations.flat()
+    .sort();
 
 const download = async (query: string, as = staff, company = cnpj) => {
   const response = await fetch(`${desk.url}/v1/mandates/companies/${company}/statement?${query}`, {

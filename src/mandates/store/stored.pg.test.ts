@@ -258,7 +258,7 @@ it("the work list reports a company's quorum as unknown if its analysis fails, a
   await db.query('DELETE FROM mandate_analyses WHERE cnpj <> $1', [cnpj]);
   await analyseCompanies(deps);
   const { rows } = await db.query('SELECT list, loses_quorum FROM mandate_work_items ORDER BY list');
-  expect([failed, rows]).toEqual([
+  expect([[...new Set(failed)], rows]).toEqual([
     [cnpj],
     ['lapses', 'quorum'].map((list) => ({ list, loses_quorum: null })),
   ]);

@@ -5,10 +5,12 @@ import type { Db } from '../../platform/postgres/pool.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { nameKey } from '../../shared/wording/mandates.ts';
 import { analyse } from '../analysis/analyse.ts';
+import type { Condition } from '../analysis/conditions.ts';
 import { mergeRows } from '../analysis/merge.ts';
 import type { SigningRow } from '../analysis/signing.ts';
 import { lookAheadDays } from '../analysis/tasks.ts';
 import { openDoubts } from '../doubts/open-doubts.ts';
+import { isDoubtText } from '../doubts/sentences.ts';
 import { documentsUsed } from '../model/check.ts';
 import { endingSubDelegations } from '../model/deaths.ts';
 import { type Mandate, mandateAsWritten, mandateOf } from '../model/powers.ts';
@@ -60,6 +62,13 @@ export const namesOf = (mandates: readonly Mandate[], idOf: (document: string) =
   return { nameOf, named: (sets: readonly string[][]): string[][] => sets.map((set) => set.map(nameOf)) };
 };
 
+const ofDoubt: Condition = { kind: 'fact', text: 'revisão de uma dúvida do cadastro' };
+
+/** A table would repeat a doubt's sentence for each act and combination, so it only refers to the doubts. */
+const briefly = (conditions: readonly Condition[]): Condition[] => [
+  ...new Set(conditions.map((one) => (isDoubtText(one.text) ? ofDoubt : one))),
+];
+
 /** Replaces the person ids in a signing table with names. */
 export const withNames = (
   rows: readonly SigningRow[],
@@ -69,7 +78,10 @@ export const withNames = (
     ...row,
     combinations: named(row.combinations),
     conditional: named(row.conditional),
-    subjectTo: row.subjectTo.map((one) => ({ ...one, combinations: named(one.combinations) })),
+    subjectTo: row.subjectTo.map((one) => ({
+      conditions: briefly(one.conditions),
+      combinations: named(one.combinations),
+    })),
   }));
 
 /**

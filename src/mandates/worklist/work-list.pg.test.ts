@@ -1,9 +1,11 @@
 // @module-tag slow
+
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { z } from 'zod';
 import { mintToken } from '../../../sandbox/token.ts';
+import { confirmed } from '../../../test/services/builders/confirmed.ts';
 import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
 import { type MandatesDesk, openMandatesDesk, pdfOf } from '../../../test/services/builders/mandates.ts';
 import type { Principal } from '../../platform/http/auth.ts';
@@ -25,13 +27,14 @@ const person = (n: number, name: string, more = {}) => ({
   role: 'diretor',
   ...more,
 });
-const company = (n: number, name: string, people: object[], more = {}) => ({
-  cnpj: cnpjNumber(n),
-  name,
-  people,
-  rules: [{ power: '*', signers: [{ diretor: 1 }] }],
-  ...more,
-});
+const company = (n: number, name: string, people: object[], more = {}) =>
+  confirmed({
+    cnpj: cnpjNumber(n),
+    name,
+    people,
+    rules: [{ power: '*', signers: [{ diretor: 1 }] }],
+    ...more,
+  });
 const holding = (until: string) => company(1, 'Holding', [person(1, 'Ana Prado', { until })]);
 
 const analyse = (now = new Date()) =>

@@ -2,6 +2,7 @@ import type { AffectedOrder } from '../../../src/mandates/mandates.ts';
 import { followChanges } from '../../../src/orders/changes/follow.ts';
 import type { OrderView } from '../../../src/orders/view/view.ts';
 import { openDecisions } from '../../../src/quorum/quorum.ts';
+import { withActsConfirmed } from './confirmed.ts';
 import { eventually } from './desk.ts';
 import { cnpjNumber, cpfNumber } from './document-numbers.ts';
 import { openMandatesDesk } from './mandates.ts';
@@ -78,10 +79,16 @@ export const openChangingDesk = async (env: Record<string, string | undefined> =
     post,
     settle,
     store,
-    /** Stores a new company. */
+    /** Stores a new company, whose general powers are confirmed to cover every act unless `more` has `confirmedReadings`. */
     company: async <More extends object>(people: object[], rules: object[], more?: More) => {
       companies += 1;
-      const record = { cnpj: cnpjNumber(companies), name: `Empresa ${companies}`, people, rules, ...more };
+      const record = withActsConfirmed({
+        cnpj: cnpjNumber(companies),
+        name: `Empresa ${companies}`,
+        people,
+        rules,
+        ...more,
+      });
       await store(record);
       return record;
     },

@@ -18,6 +18,16 @@ const withCodes = <Record extends object>(
 export const confirmed = <Record extends object>(record: Record): Record =>
   withCodes(record, ownDoubtsOf({ content: companySchema.parse(record), version: 1 }));
 
+/** Confirms that a company's general powers include guarantees and real estate. Its other doubts stay. */
+export const withActsConfirmed = <Record extends object>(record: Record): Record => {
+  const { data: content } = companySchema.safeParse(record);
+  const doubts = content && !('confirmedReadings' in record) ? ownDoubtsOf({ content, version: 1 }) : [];
+  return withCodes(
+    record,
+    doubts.filter(({ code }) => code === 'acts_unnamed'),
+  );
+};
+
 /** Confirms the doubts that these companies would have once stored, also those from their earlier versions. */
 export const confirmedIn = async <Record extends object>(
   db: Db,

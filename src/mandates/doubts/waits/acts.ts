@@ -63,7 +63,10 @@ export const withActsWait = (compiled: Compiled, wait: ActsWait, context: WaitCo
   const ofOwnDebt: Fact = { id: `${prefix}${ownDebt.id}`, holds: null, text: ownDebt.text };
 
   // Holders are limited to the acts that their own rules name, so an act that implies one of these is not concerned.
-  const targets = targetsOf(context, { written: reach }, reach).slice(0, paper ? 1 : undefined);
+  const targets = targetsOf(context, { written: { power: wait.beside ?? reach.power } }, reach).slice(
+    0,
+    paper ? 1 : undefined,
+  );
   const restrictions = targets.map(
     ({ reach: acts, suffix, as, isConditional }): Restriction => ({
       id: `${prefix}${context.id}${suffix}`,
