@@ -1,6 +1,6 @@
 import { decideCase } from '../../src/quorum/commands/decide.ts';
-import { prepare } from '../../src/quorum/engine/prepare.ts';
-import { decidePrepared } from '../../src/quorum/engine/version-1.ts';
+import { decideUnhashed } from '../../src/quorum/engine/engine.ts';
+import { stamped } from '../../src/quorum/new-case.ts';
 import type { LargeCase } from '../../test/quorum/large-case.ts';
 import { largeCase } from '../../test/quorum/large-case.ts';
 import { newRandom } from '../../test/quorum/random.ts';
@@ -74,10 +74,10 @@ export const measureLarge = (name: string): Measured => {
   const answer = decideCase(text);
   const textMs = performance.now() - started;
   const memoryMb = (process.resourceUsage().maxRSS - before) / 1024;
-  const prepared = prepare(largeCase(newRandom(1), found.shape));
+  const input = stamped(largeCase(newRandom(1), found.shape));
   const times = Array.from({ length: 4 }, () => {
     const start = performance.now();
-    decidePrepared(prepared);
+    decideUnhashed(input);
     return performance.now() - start;
   });
   const { verdict, reasons, coalitions, inexact } = JSON.parse(answer.text);
@@ -101,7 +101,7 @@ export const measureHard = (): { worstMs: number; verdicts: Record<string, numbe
   let worstMs = 0;
   for (let seed = 0; seed < 40; seed++) {
     const random = newRandom(1000 + seed);
-    const prepared = prepare(
+    const input = stamped(
       largeCase(random, {
         people: 40 + random.below(160),
         groups: 4 + random.below(20),
@@ -115,7 +115,7 @@ export const measureHard = (): { worstMs: number; verdicts: Record<string, numbe
       }),
     );
     const started = performance.now();
-    const { verdict, reasons } = decidePrepared(prepared);
+    const { verdict, reasons } = decideUnhashed(input);
     worstMs = Math.max(worstMs, performance.now() - started);
     const outcome = reasons.includes('too_complex') ? 'too_complex' : verdict;
     verdicts[outcome] = (verdicts[outcome] ?? 0) + 1;

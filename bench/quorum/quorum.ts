@@ -3,8 +3,8 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { measure } from 'mitata';
 import { decideCase } from '../../src/quorum/commands/decide.ts';
-import { prepare } from '../../src/quorum/engine/prepare.ts';
-import { decidePrepared, summarize } from '../../src/quorum/engine/version-1.ts';
+import { decideUnhashed } from '../../src/quorum/engine/engine.ts';
+import { stamped } from '../../src/quorum/new-case.ts';
 import { machine } from '../machine.ts';
 import type { Measured } from './quorum-large.ts';
 import { largeCases, measureHard, measureLarge } from './quorum-large.ts';
@@ -17,20 +17,19 @@ const { values } = parseArgs({ options: { only: { type: 'string' }, case: { type
 const microseconds = async (run: () => unknown): Promise<number> => (await measure(run)).p50 / 1000;
 
 const typical = async (): Promise<void> => {
-  const prepared = prepare(typicalCase);
+  const input = stamped(typicalCase);
   const text = Buffer.from(JSON.stringify(typicalCase));
-  const { verdict, coalitions } = decidePrepared(prepared);
+  const { verdict, coalitions } = decideUnhashed(input);
   console.log(
     `\nTypical case: 12 people, 3 bands, 4 alternatives; ${verdict}, ${coalitions.total} coalitions`,
   );
-  console.log('median of a decision                              µs   x verdict and coalitions');
-  const own = await microseconds(() => summarize(prepared));
+  console.log('median of a decision                              µs   x the engine');
+  const own = await microseconds(() => decideUnhashed(input));
   const line = (name: string, time: number, note = ''): void =>
     console.log(
       `  ${name.padEnd(42)}${time.toFixed(2).padStart(9)}${(time / own).toFixed(1).padStart(8)}  ${note}`,
     );
-  line('verdict and coalitions', own, bound(own, 10, 'µs'));
-  line('everything', await microseconds(() => decidePrepared(prepared)));
+  line('verdict, coalitions and reasons', own);
   const whole = await microseconds(() => decideCase(text));
   line(`from text to text (${text.length} bytes in)`, whole, bound(whole, 400, 'µs'));
   let fastest = Number.POSITIVE_INFINITY;
@@ -40,7 +39,7 @@ const typical = async (): Promise<void> => {
     fastest = Math.min(fastest, time);
     line(peer.name, time, 'verdict only, people counted beforehand');
   }
-  console.log(`  ${(fastest / own).toFixed(1)} times as fast as the fastest of them (goal: 5)`);
+  console.log(`  ${(fastest / own).toFixed(1)} times as fast as the fastest of them`);
 };
 
 const bound = (found: number, max: number | undefined, unit: string): string =>
@@ -54,7 +53,7 @@ const large = (): void => {
     });
     if (child.status !== 0) throw new Error(child.stderr);
     const measured: Measured = JSON.parse(child.stdout);
-    const times = `first ${measured.firstMs.toFixed(0)} ms from text to text, then ${measured.bestMs.toFixed(1)} ms prepared`;
+    const times = `first ${measured.firstMs.toFixed(0)} ms from text to text, then ${measured.bestMs.toFixed(1)} ms in the engine`;
     const limits = [bound(measured.firstMs, maxMs, 'ms'), bound(measured.memoryMb, maxMb, 'MB')].filter(
       Boolean,
     );

@@ -5,7 +5,7 @@ import { prepare } from '../../src/quorum/engine/prepare.ts';
 import type { StepLimits } from '../../src/quorum/engine/search/interchangeable/engine.ts';
 import { decideByClasses } from '../../src/quorum/engine/search/interchangeable/engine.ts';
 import type { Decision } from '../../src/quorum/engine/verdict.ts';
-import { decidePrepared, summarize } from '../../src/quorum/engine/version-1.ts';
+import { decidePrepared } from '../../src/quorum/engine/version-1.ts';
 import { parseInput } from '../../src/quorum/input/parse.ts';
 import { canonicalJson } from '../../src/shared/canonical-json.ts';
 import { decideByBruteForce } from './brute-force.ts';
@@ -31,10 +31,6 @@ export const compareSeeds = (from: number, to: number): Tally => {
     differ(seed, input, 'masks', decided, expected);
     if (canonicalJson(decided) !== canonicalJson(expected)) throw new Error(`seed ${seed}: other bytes`);
     const prepared = prepare(input);
-    const { verdict, reasons, coalitions } = decided;
-    if (!isDeepStrictEqual(summarize(prepared), { verdict, reasons, coalitions })) {
-      throw new Error(`seed ${seed}: the summary differs from the decision`);
-    }
     differ(seed, input, 'classes', decidePrepared(prepared, decideByClasses), expected);
     const steps = STEPS[seed % STEPS.length] ?? 0;
     const bounded = decidePrepared(prepared, (problem) => decideByClasses(problem, limitsOf(steps)));

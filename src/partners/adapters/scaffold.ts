@@ -75,7 +75,6 @@ const templates: Record<Operation, Template> = {
       // maxSigningLimitSeconds: 90 * 86_400,
       // true: a signature waits while a proposed change of a stored mandate would take its signer's power.
       awaitPendingChanges: false,
-      // How long a waiting order that tracks signatures may reuse a partner's answer. It always may for two minutes.
       // With 0, powers, operators and these parameters are read in the attempt that decides an order.
       evidenceMaxAgeSeconds: 0,
       // How long an order may wait for a partner or a reviewer before it ends without a verdict.

@@ -3,7 +3,6 @@ import { describeAlternative } from './alternatives.ts';
 import { type PersonFacts, repairsOf } from './people.ts';
 import type { Prepared } from './prepare.ts';
 import { assessRules, type RuleFacts } from './rules.ts';
-import { listCoalitions, namesOf } from './search/bitmask/engine.ts';
 import type { Findings, Problem } from './search/findings.ts';
 import { solveProblem } from './search/solve.ts';
 import type { Decision } from './verdict.ts';
@@ -48,30 +47,6 @@ export const decidePrepared = (prepared: Prepared, find = solveProblem): Decisio
     stableUntil: prepared.stableUntil,
     inexact: [...findings.inexact],
     engineVersion: ENGINE_VERSION,
-  };
-};
-
-export type Summary = Pick<Decision, 'verdict' | 'reasons' | 'coalitions'>;
-
-/**
- * Returns only the verdict and coalitions of a prepared input, for bulk processing. They equal those of the
- * full decision, at a fraction of the cost.
- */
-export const summarize = (prepared: Prepared): Summary => {
-  const rules = assessRules(prepared);
-  const { ids, limit, people } = prepared;
-  const eligible = people.flatMap(({ rank, status }) => (status === 'eligible' ? rank : []));
-  const coalitions = listCoalitions(ids.length, rules.alternatives, eligible);
-  if (!coalitions || coalitions.length === 0) {
-    const { verdict, reasons, coalitions: found } = decidePrepared(prepared);
-    return { verdict, reasons, coalitions: found };
-  }
-  const minimal: string[][] = [];
-  const shown = Math.min(limit, coalitions.length);
-  for (let i = 0; i < shown; i++) minimal.push(namesOf(coalitions[i] ?? 0, ids));
-  return {
-    ...concludeVerdict(prepared, rules, { byEligible: 'yes', byEligibleAndUncertain: 'yes' }),
-    coalitions: { total: coalitions.length, totalExact: true, minimal },
   };
 };
 

@@ -53,7 +53,6 @@ export const listCoalitions = (
 
 /** Returns the ids of the people in a mask. `ids` is indexed by rank. */
 export const namesOf = (mask: number, ids: readonly string[]): string[] => {
-  // Does not call `ranksOf`: the intermediate list would cost `summarize` a fifth of its time.
   const names: string[] = [];
   for (let rest = mask; rest !== 0; ) {
     const bit = 31 - Math.clz32(rest);
