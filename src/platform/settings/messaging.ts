@@ -3,6 +3,11 @@ import { count, flag, type Topic, url } from '../setting-schemas.ts';
 
 export const defaultSender = 'Lastro <lastro@localhost>';
 
+const address = '[^\\s<>@"]+@[^\\s<>@"]+';
+
+/** The forms that nodemailer accepts. It would refuse any other only when a message is sent. */
+const sender = new RegExp(`^(?:${address}|(?:"[^"]*" *|[^<>@"]*)<${address}>)$`);
+
 export const messagingTopic = {
   title: 'Messages and e-mail',
   settings: {
@@ -24,7 +29,10 @@ export const messagingTopic = {
     },
     MAIL_FROM: {
       about: 'Sender of e-mails: `Lastro <lastro@bank.example>`.',
-      schema: z.string().min(3).default(defaultSender),
+      schema: z
+        .string()
+        .regex(sender, 'expected an address, or `Name <address>`; put a name with `@` in double quotes')
+        .default(defaultSender),
     },
   },
 } as const satisfies Topic;

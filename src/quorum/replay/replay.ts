@@ -3,7 +3,7 @@ import { readJsonText } from '../../shared/json-text.ts';
 import type { Group, Person, QuorumInput, Rule, Verdict, VerdictReason, Violation } from '../contract.ts';
 import { decideUnhashed } from '../engine/engine.ts';
 import { isAbout } from '../engine/rule-scope.ts';
-import type { Summary } from '../engine/version-1.ts';
+import type { Decision } from '../engine/verdict.ts';
 import { namesIn } from '../explain/named-ids.ts';
 import { type ParsedInput, parseInput } from '../input/parse.ts';
 import { checkReferences } from '../input/references.ts';
@@ -187,6 +187,8 @@ export const caseReplayer = (change: Change): ((index: number, input: unknown) =
 
 /** The contract's maximum number of listed combinations. */
 const MAX_COMBINATIONS = 1_000;
+
+type Summary = Pick<Decision, 'verdict' | 'reasons' | 'coalitions'>;
 
 /**
  * Computes only the verdict and combinations, since the input hash and the other fields would be most of the
