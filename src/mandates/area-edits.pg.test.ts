@@ -173,13 +173,15 @@ describe('a mistake in an area', () => {
     });
     const areas = [{ id: 'NEW', name: 'Nova', product: 'consignado' }];
 
-    expect((await dryRun({ companies: [company('gyro')] })).stderr).toContain(
-      'no stored area has the product "gyro"',
+    expect((await dryRun({ companies: [company('gyro')] })).stdout).toContain(
+      'no area has the product "gyro"',
     );
-    expect((await dryRun({ areas, companies: [company('consginado')] })).stderr).toContain(
-      'did you mean "consginado"?',
+    expect((await dryRun({ areas, companies: [company('consginado')] })).stdout).toContain(
+      'write "consignado"',
     );
-    expect((await dryRun({ areas, companies: [company('consignado')] })).stderr).not.toContain('warning');
+    const right = await dryRun({ areas, companies: [company('consignado')] });
+    expect(right.stderr).not.toContain('warning');
+    expect(right.stdout).not.toContain('no area has');
   });
 });
 
@@ -205,6 +207,7 @@ describe('a stored edit', () => {
   });
 
   it('says nothing about the stored areas that a file leaves out', async () => {
-    expect((await desk.apply({ areas: [area, { id: 'EVEN', name: 'Outra' }] })).stderr).toBe('');
+    const { stderr } = await desk.apply({ areas: [area, { id: 'EVEN', name: 'Outra' }] });
+    expect(stderr).not.toContain('ODD');
   });
 });

@@ -34,6 +34,7 @@ const person = (n: number, name: string, role: string, more = {}) => ({
   role,
   ...more,
 });
+const powers = ['sign_credit_contract'];
 const monthly = { limits: [{ per: 'month', upTo: '150000.00' }] };
 
 /**
@@ -44,7 +45,7 @@ const company = (n: number, grant = {}) => ({
   cnpj: cnpjNumber(n),
   name: 'Aurora',
   instruments: [
-    { id: 'p', kind: 'procuracao', registry: '1º Tabelionato: livro 7', ...grant },
+    { id: 'p', kind: 'procuracao', registry: '1º Tabelionato: livro 7', powers, ...grant },
     { id: 's', kind: 'substabelecimento', delegatedFrom: 'p' },
   ],
   people: [
@@ -60,7 +61,7 @@ const renewed = (n: number) => {
   const { instruments, people, ...rest } = company(n, { revokedAt: now() });
   return {
     ...rest,
-    instruments: [...instruments, { id: 'q', kind: 'procuracao', from: dayInBrazil(new Date()) }],
+    instruments: [...instruments, { id: 'q', kind: 'procuracao', powers, from: dayInBrazil(new Date()) }],
     people: [...people, person(2, 'Caio', 'procurador', { instrument: 'q', ...monthly })],
   };
 };

@@ -122,14 +122,15 @@ const findingTexts = (findings: Preview['findings'], label?: string): string[] =
       .join(': ');
   });
 
-/** Returns one line for each finding of the stored changes, except those whose message was already `printed`. */
+/** Returns one line for each finding of the stored changes, except confirmed doubts and what was already `printed`. */
 export const findingLines = (
   previews: readonly Preview[],
   printed: readonly { message: string }[],
 ): string[] =>
   previews.flatMap(({ name, findings }) => {
     const unprinted = shownFindings(findings).filter(
-      (one) => !printed.some(({ message }) => message === one.message),
+      (one) =>
+        !(one.confirmation && one.isConfirmed) && !printed.some(({ message }) => message === one.message),
     );
     return findingTexts(unprinted, 'warning').map((text) => `${name}: ${text}\n`);
   });

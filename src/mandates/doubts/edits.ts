@@ -1,6 +1,6 @@
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { isPartner, roleId } from '../../shared/wording/roles.ts';
-import { chainOf, startOf, termOf } from '../model/instruments.ts';
+import { chainOf, replacedAfter, startOf, termOf } from '../model/instruments.ts';
 import { capitalAt, periodsOf } from '../model/partners/capital.ts';
 import { shareholdingsOf } from '../model/partners/shareholdings.ts';
 import { type Company, documentOf, type Instrument, type Representative } from '../model/schema.ts';
@@ -117,7 +117,10 @@ const termEditsOf = (
       .at(-1) ?? '9';
   const hasNewPaper = papers.some((paper) => !history.papers.has(paper));
   const isRevived = lastDay < dayInBrazil(storedAt) && until > lastDay;
-  return isRevived && !hasNewPaper ? edit('term_extended', lastDay) : [];
+  // The old board stays until the new one takes office, on whichever day that turns out to be.
+  const awaitsSuccessor =
+    replacedAfter(content, entry) === until && entries.some((old) => replacedAfter(before, old) === lastDay);
+  return isRevived && !hasNewPaper && !awaitsSuccessor ? edit('term_extended', lastDay) : [];
 };
 
 /** `weight` is undefined if some partner has none. */

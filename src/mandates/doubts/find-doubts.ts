@@ -20,10 +20,10 @@ const countsOf = ({ content: { rules = [], people = [], instruments = [] } }: Ve
   instruments: instruments.length,
 });
 
-const examine = (record: Versioned, confirmed: readonly string[]): Doubt[] => {
+const examine = (record: Versioned, confirmed: readonly string[], given: Compiled | undefined): Doubt[] => {
   const { content, headOffice, evidence: { edits = [], products = [] } = {} } = record;
   const company = indexed({ ...entriesInForce(record) });
-  let known: Compiled | undefined;
+  let known = given;
   const compiled = (): Compiled => {
     known ??= compile(company);
     return known;
@@ -57,7 +57,7 @@ const maxRemembered = 20_000;
 const recent = new Map<string, Doubt[]>();
 
 /** Returns the unconfirmed doubts about a record's own entries. Those of a branch depend on its head office too. */
-export const ownDoubtsOf = (record: Versioned): Doubt[] => {
+export const ownDoubtsOf = (record: Versioned, compiled?: Compiled): Doubt[] => {
   const { content, evidence, headOffice } = record;
   if (content.active === false) return [];
 
@@ -66,7 +66,7 @@ export const ownDoubtsOf = (record: Versioned): Doubt[] => {
   if (known) return known;
 
   const confirmed = [content, headOffice?.content].flatMap((one) => one?.confirmedReadings ?? []);
-  const open = examine(record, confirmed).filter(
+  const open = examine(record, confirmed, compiled).filter(
     ({ confirmation, alsoConfirmedBy = [] }) =>
       ![confirmation, ...alsoConfirmedBy].some((code) => confirmed.includes(code)),
   );
@@ -93,11 +93,14 @@ const shifted = (wait: Wait, by: Counts): Wait => {
   };
 };
 
-/** Returns the unconfirmed doubts about the entries that decide for a company, by their positions in `entriesInForce`. */
-export const doubtsOf = (record: Versioned): Doubt[] => {
-  const own = ownDoubtsOf(record);
-  if (!record.headOffice) return own;
+/**
+ * Returns the unconfirmed doubts about the entries that decide for a company, by their positions in `entriesInForce`.
+ * @param compiled those entries without a prefix or further implied acts, if the caller has compiled them
+ */
+export const doubtsOf = (record: Versioned, compiled?: Compiled): Doubt[] => {
+  if (!record.headOffice) return ownDoubtsOf(record, compiled);
 
+  const own = ownDoubtsOf(record);
   const by = countsOf(record);
   const inherited = ownDoubtsOf(record.headOffice).map(
     ({ path: [list, position], waits, ...doubt }): Doubt => ({

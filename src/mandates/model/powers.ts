@@ -43,16 +43,18 @@ const unreadFor = (cnpj: string, index: number, text: string): Rule => ({
   text,
 });
 
+type DoubtsAbout = (record: Versioned, compiled?: Compiled) => Doubt[];
+
 /** A holding whose own permissions do not count here keeps only the doubts about its people. */
-const doubtsIn = ({ record, onlyRestricts }: Part, doubtsAbout: (record: Versioned) => Doubt[]): Doubt[] =>
-  doubtsAbout(record).filter(({ waits }) => !onlyRestricts || waits.every(({ kind }) => kind === 'holders'));
+const countsIn = ({ onlyRestricts }: Part, { waits }: Doubt): boolean =>
+  !onlyRestricts || waits.every(({ kind }) => kind === 'holders');
 
 /** Like `mandateOf`, with only the doubts that `doubtsAbout` returns for each record. */
 export const mandateWith = (
   own: Versioned,
   stored: ReadonlyMap<string, Versioned>,
   implied: readonly ImpliedAct[],
-  doubtsAbout: (record: Versioned) => Doubt[],
+  doubtsAbout: DoubtsAbout,
 ): Mandate => {
   const { parts: found, unread } = partsOf(own, stored);
   const parts = found.map((part) => ({ ...part, content: indexed({ ...part.content }) }));
@@ -63,7 +65,10 @@ export const mandateWith = (
     const prefix = index === 0 ? '' : `pj${index}:`;
 
     let compiled = compile(content, { version, prefix, limitsPerson, implied });
-    const doubts = doubtsIn(part, doubtsAbout);
+    const isPlain = prefix === '' && implied.length === impliedActsOf().length;
+    const doubts = doubtsAbout(part.record, isPlain ? compiled : undefined).filter((one) =>
+      countsIn(part, one),
+    );
     compiled = withWaits(compiled, doubts, { company: content, prefix, version, implied });
     for (const [cnpj, consentId] of consentIds) compiled = withConsentId(content, compiled, cnpj, consentId);
     return { ...part, prefix, doubts, compiled: isConsent ? forConsent(compiled) : compiled };

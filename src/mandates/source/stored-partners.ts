@@ -9,7 +9,6 @@ import type {
 } from '../../partners/partners.ts';
 import { batched } from '../../platform/postgres/coalesce.ts';
 import { withEvidence } from '../doubts/evidence.ts';
-import { doubtsOf } from '../doubts/find-doubts.ts';
 import { withoutFormerPeople } from '../model/former.ts';
 import type { Versioned } from '../model/holdings.ts';
 import { mandateOf, powersFor } from '../model/powers.ts';
@@ -112,15 +111,7 @@ export const storedPowers = async (
   const holdings = await readHoldings(own, read);
   const records = [own, ...holdings.values()].flatMap((record) => [record, record.headOffice ?? []].flat());
   const versions = Object.fromEntries(records.map(({ content, version }) => [content.cnpj, version]));
-  // What an act also is matters only to a record that names acts or has doubts, so most orders need not read the catalog.
-  const namesActs =
-    /"(powers|exceptPowers|excecoes|suspended)":\[|"power":(?!"\*")/.test(JSON.stringify(records)) ||
-    [own, ...holdings.values()].some((record) => doubtsOf(record).length > 0);
-  const mandate = mandateOf(
-    own,
-    holdings,
-    impliedActsOf(namesActs ? (await readCatalog(deps.db)).powers : []),
-  );
+  const mandate = mandateOf(own, holdings, impliedActsOf((await readCatalog(deps.db)).powers));
   const powers = withoutFormerPeople(
     { ...powersFor(own.content, mandate, power), company },
     powersAsOf ?? asOf ?? clock(),

@@ -299,7 +299,8 @@ describe('a correction', () => {
 
     const view = (query: string) => read<CompanyView>(`companies/${company.cnpj}${query}`);
     const signersOn = async (days: number, reading: string) =>
-      (await view(`?day=${daysAgo(days)}&reading=${reading}`)).signing[0]?.combinations;
+      (await view(`?day=${daysAgo(days)}&reading=${reading}`)).signing.find(({ power }) => power === null)
+        ?.combinations;
     expect(await signersOn(5, 'stored')).toEqual([['A'], ['B']]);
     expect([await signersOn(5, 'known'), await signersOn(800, 'known')]).toEqual([
       [['A', 'B']],

@@ -1,5 +1,6 @@
 // @module-tag slow
 // @module-tag extended
+
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { cnpjOf } from '../../../sandbox/documents.ts';
 import {
@@ -9,6 +10,7 @@ import {
   representative as p,
   reasonsOf,
 } from '../../../test/services/builders/changing-desk.ts';
+import { confirmedIn } from '../../../test/services/builders/confirmed.ts';
 import { combinationsOf } from '../../../test/services/builders/mandates.ts';
 import { hasPoppler, pagesOf } from '../../../test/services/builders/presented.ts';
 import { declaredOrder, notified, skipPause } from '../../../test/services/builders/signing.ts';
@@ -92,7 +94,7 @@ describe('signatures made after a mandate change', () => {
     await desk.store({ ...company, people: [A, B, revoked], rules: [...company.rules, clause] });
     await desk.sign(order, 'P');
     expect(reasonsOf(await desk.sign(order, 'A'))).toEqual(['no_power', 'unconfirmed']);
-    await desk.store(company);
+    await desk.store(...(await confirmedIn(desk.db, [company])));
     expect((await desk.read(order)).hold).toBeNull();
   });
 
@@ -208,7 +210,7 @@ describe('open orders after a mandate change', () => {
       expect(await publicCheck(document)).toMatchObject({ signable: false, hold: 'no_quorum' });
     if (hasPoppler) expect(await firstPage(order)).toContain('SUSPENSA, SEM QUÓRUM');
 
-    await desk.store(company);
+    await desk.store(...(await confirmedIn(desk.db, [company])));
     const reopened = await desk.read(order);
     expect([reopened.presentation.signable, reasonsOf(reopened)]).toEqual([true, [null]]);
     expect((await desk.sign(order, 'B')).signingState).toBe('signed');

@@ -1,5 +1,6 @@
 // @module-tag slow
 // @module-tag extended
+
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import {
   type ChangingDesk,
@@ -8,6 +9,7 @@ import {
   representative as p,
   reasonsOf,
 } from '../../../test/services/builders/changing-desk.ts';
+import { confirmed } from '../../../test/services/builders/confirmed.ts';
 import { combinationsOf, pdfOf } from '../../../test/services/builders/mandates.ts';
 import { hasPoppler, pagesOf } from '../../../test/services/builders/presented.ts';
 import type { ChangeView } from '../../mandates/changes/schema.ts';
@@ -93,9 +95,9 @@ describe("the legal basis (grounds) of an order's decision", () => {
       ],
       approvals: [{ fact: 'conselho', clause: 'Item 3' }],
     };
-    await approve((await propose(record)).body);
+    await approve((await propose(confirmed(record))).body);
     const order = await desk.sign(await desk.orderFor(first.cnpj), 'S');
-    await desk.store(JSON.parse(JSON.stringify(record).replaceAll('7ª', '9ª')));
+    await desk.store(confirmed(JSON.parse(JSON.stringify(record).replaceAll('7ª', '9ª'))));
     const signed = await desk.read(order);
     const contract = 'do contrato social (5ª alteração; de 01/02/2020; registro JUCESP 123)';
     expect(citedBy(signed)).toEqual([
@@ -134,7 +136,7 @@ describe('a revoked legal instrument', () => {
       [p('A', 'diretor'), p(letter, 'procurador', { instrument: 'p' })],
       [rule({ diretor: 1 }, { procurador: 1 })],
       {
-        instruments: [{ id: 'p', kind: 'procuracao', ...more }],
+        instruments: [{ id: 'p', kind: 'procuracao', powers: ['sign_credit_contract'], ...more }],
       },
     );
   const revoked = <Record extends { instruments?: object[] }>(record: Record, at: Date) => ({

@@ -11,7 +11,15 @@ const withCodes = <Record extends object>(
   doubts: readonly { confirmation: string }[],
 ): Record =>
   doubts.length > 0
-    ? { ...record, confirmedReadings: [...new Set(doubts.map(({ confirmation }) => confirmation))] }
+    ? {
+        ...record,
+        confirmedReadings: [
+          ...new Set([
+            ...(Reflect.get(record, 'confirmedReadings') ?? []),
+            ...doubts.map(({ confirmation }) => confirmation),
+          ]),
+        ],
+      }
     : record;
 
 /** Confirms the doubts that a company's record has on its own. */

@@ -1,5 +1,7 @@
 // @module-tag slow
+
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { confirmed, withActsConfirmed } from '../../../../test/services/builders/confirmed.ts';
 import { isDecided } from '../../../../test/services/builders/desk.ts';
 import { cnpjNumber, cpfNumber } from '../../../../test/services/builders/document-numbers.ts';
 import {
@@ -73,12 +75,16 @@ const waiting = async (now = new Date()): Promise<string[]> => {
     list.page('waiting', undefined, 10),
   );
   return items.map(
-    ({ company, kind, what }) => `${company?.name}: ${kind === 'clause' ? what.slice(0, 7) : kind}`,
+    ({ company, kind, what }) =>
+      `${company?.name}: ${kind === 'clause' ? /regra \d/i.exec(what)?.[0].toLowerCase() : kind}`,
   );
 };
 
 it('everyday papers draw no lasting warning, and orders get the signers that they name', async () => {
-  const { stdout, stderr } = await desk.apply({ companies: [cariri, bakery, aracati] }, '--json');
+  const { stdout, stderr } = await desk.apply(
+    { companies: [cariri, bakery, aracati].map(withActsConfirmed) },
+    '--json',
+  );
   expect(JSON.parse(stdout).warnings).toEqual([]);
   expect(stderr.trimEnd().split('\n')).toEqual([
     'Cariri: warning: instruments[0]: the procuração "conta-rita" was granted by people who, by the rules on record, may not grant one on their own',
@@ -103,18 +109,18 @@ it.each([
   const store = (more: object) =>
     desk.apply({
       companies: [
-        {
+        withActsConfirmed({
           ...bakery,
           rules: [
             { ...anyAdministrator, upTo: '100.00' },
             { power: '*', ...clause, ...more },
           ],
-        },
+        }),
       ],
     });
 
   await store({});
-  expect(await waiting()).toEqual(['Pão & Cia: Regra 2']);
+  expect(await waiting()).toEqual(['Pão & Cia: regra 2']);
   await store(answer);
   expect(await waiting()).toEqual([]);
 });
@@ -130,7 +136,7 @@ it('overlapping procurações share one monthly limit', async () => {
     people,
     rules: [{ power: '*', signers: [{ procurador: 1 }] }],
   };
-  await desk.apply({ companies: [record] });
+  await desk.apply({ companies: [confirmed(record)] });
 
   const place = async () => (await desk.orderFor(record.cnpj, { amountCents: 7_500_000 })).verdict;
   expect([await place(), await place(), await place()]).toEqual(['quorum', 'quorum', 'no_quorum']);
@@ -165,7 +171,7 @@ it("shows a reviewer the condition of an attorney's grant, also while its renewa
   const company = {
     cnpj: cnpjNumber(20),
     name: 'Sertão',
-    instruments: papers.map((id) => ({ id, kind: 'procuracao' })),
+    instruments: papers.map((id) => ({ id, kind: 'procuracao', powers: ['open_account'] })),
     people: papers.map((instrument) => person(20, 'Rita', 'procurador', { instrument, reservations })),
     rules: papers.map((instrument) => ({
       power: 'operate_account',
@@ -186,14 +192,14 @@ it('sends a mortgage to review if guarantees are forbidden, even if a rule names
     people: [person(21, 'Ivo', 'administrador')],
     rules,
   };
-  await desk.apply({ companies: [company] });
+  await desk.apply({ companies: [withActsConfirmed(company)] });
   expect(await questions(company, 'encumber_real_estate')).toEqual([
     expect.stringContaining('dívida da própria empresa'),
   ]);
   expect(await signers(company, 'sell_real_estate')).toHaveLength(1);
 
   const mortgage = { ...anyAdministrator, power: 'encumber_real_estate', prevails: false };
-  await desk.apply({ companies: [{ ...company, rules: [...rules, mortgage] }] });
+  await desk.apply({ companies: [withActsConfirmed({ ...company, rules: [...rules, mortgage] })] });
   expect(await questions(company, 'encumber_real_estate')).toHaveLength(1);
 });
 
