@@ -1,3 +1,4 @@
+import pg from 'pg';
 import { startEmbeddedPostgres } from '../../src/platform/postgres/embedded.ts';
 import type { Site } from './driver.ts';
 
@@ -5,4 +6,16 @@ import type { Site } from './driver.ts';
 export const holdDatabase = async ({ env }: Site): Promise<AsyncDisposable & { url: string }> => {
   const { url, stop } = await startEmbeddedPostgres({ home: env.LASTRO_HOME });
   return { url, [Symbol.asyncDispose]: stop };
+};
+
+export const queryOnce = async (
+  url: string,
+  sql: string,
+  values: unknown[] = [],
+): Promise<pg.QueryResultRow[]> => {
+  const client = new pg.Client(url);
+  await client.connect();
+
+  const { rows } = await client.query(sql, values).finally(() => client.end());
+  return rows;
 };

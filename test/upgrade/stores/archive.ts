@@ -2,13 +2,12 @@ import assert from 'node:assert/strict';
 import { type Lastro, words } from '../driver.ts';
 import type { Store } from './store.ts';
 
-const idsSql = 'SELECT ordem_id AS id FROM ordens.ordens_arquivadas ORDER BY 1';
+const idsSql = 'SELECT DISTINCT ordem_id AS id FROM ordens.ordens_arquivadas ORDER BY 1';
 
-/** Archives the finished ones of six orders in DynamoDB, and returns the ids of all archived orders. */
-export const archiveOrders = async ({ site, serve, text, json }: Lastro, seed = 1): Promise<string[]> => {
-  const until = `2026-0${seed}-01`;
+/** Archives the finished ones of the orders in DynamoDB, and returns the ids of all archived orders. */
+export const archiveOrders = async ({ site, serve, text, json }: Lastro, count = 6): Promise<string[]> => {
   const stop = await serve(
-    words(`sandbox orders --count 6 --seed ${seed} --until ${until} --port ${site.ports.dynamo} --json`),
+    words(`sandbox orders --count ${count} --until 2026-01-01 --port ${site.ports.dynamo} --json`),
   );
   await text('archive', 'run').finally(stop);
 
@@ -36,7 +35,7 @@ export const archive: Store<Kept> = {
   },
 
   write: async (current, { ids }) => {
-    const all = await archiveOrders(current, 2);
+    const all = await archiveOrders(current, 10);
 
     assert.ok(all.length > ids.length, 'no further order was archived');
     assert.deepEqual(

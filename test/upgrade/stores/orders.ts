@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import type { Order } from '../../../src/library/client.ts';
+import { holdDatabase, queryOnce } from '../database.ts';
 import { type Lastro, put, until } from '../driver.ts';
 import { isSince, type Version } from '../releases.ts';
 import type { Store } from './store.ts';
@@ -14,10 +15,9 @@ export const storedValuesOf = (order: Order) => ({
   createdAt: order.createdAt,
   status: order.status,
   failureReason: order.failureReason,
-  parties: order.parties.map(({ document, certificate, input, decision }) => ({
+  parties: order.parties.map(({ document, certificate, decision }) => ({
     document,
     certificate,
-    input,
     coalitions: decision?.coalitions,
   })),
 });
@@ -27,6 +27,18 @@ export const savePdf = async ({ site, http }: Lastro, orderKey: string, path: st
   assert.equal(status, 200, String(bytes));
 
   put(site, path, bytes);
+};
+
+/** Reads the database, because the API of the first releases does not return a certificate's input. */
+const saveCertificates = async ({ site }: Lastro, orderKey: string): Promise<void> => {
+  await using database = await holdDatabase(site);
+  const sql =
+    'SELECT certificado AS certificate, entrada::json AS input FROM partes WHERE envelope_id = $1 ORDER BY parte';
+
+  put(site, 'signed/partners-order.json', {
+    orderKey,
+    parties: await queryOnce(database.url, sql, [orderKey]),
+  });
 };
 
 /** Releases before 0.3.0 accepted a guarantor whom the people partner does not know, as in this example. */
@@ -66,11 +78,7 @@ export const orders: Store<Kept> = {
     const examples = await placeExamples(old);
     const [{ orderKey }] = examples;
 
-    const { parties } = await old.call('GET', `/v1/orders/${orderKey}`);
-    put(old.site, 'signed/partners-order.json', {
-      orderKey,
-      parties: parties.map(({ certificate, input }) => ({ certificate, input })),
-    });
+    await saveCertificates(old, orderKey);
     put(old.site, 'signed/jwks.json', await old.call('GET', '/.well-known/jwks.json'));
     if (isSince(version, '0.2.0')) {
       await savePdf(old, orderKey, 'signed/order.pdf');
@@ -91,6 +99,9 @@ export const orders: Store<Kept> = {
         assert.deepEqual(storedValuesOf(await readOrder()), values, name);
       }
     }
+
+    put(current.site, 'inputs/order.json', await current.call('GET', `/v1/orders/${examples[0].orderKey}`));
+    await current.text('quorum', 'verify', 'inputs/order.json', '--jwks', 'signed/jwks.json');
 
     assert.notEqual(messages.length, 0);
     assert.deepEqual(await messagesOf(current, `after=${cursor}&limit=${messages.length}`), messages);

@@ -40,8 +40,8 @@ export const pipelines: Store = {
       'total,,98765432111077.00',
     ]);
 
-    // The daily series have 30 weekdays in both windows together.
-    const days = 'SELECT max(n) FROM (SELECT count(*) AS n FROM silver.bcb_sgs GROUP BY serie)';
+    // The daily series has 30 weekdays in both windows together.
+    const days = "SELECT count(*) FROM silver.bcb_sgs WHERE serie = 11 AND data >= '2024-01-01'";
     assert.deepEqual(await rows(days), ['30']);
   },
 };

@@ -1,17 +1,11 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import pg from 'pg';
 import { startEmbeddedPostgres } from '../../../src/platform/postgres/embedded.ts';
+import { queryOnce } from '../database.ts';
 import { put, type Site, words } from '../driver.ts';
 import type { Store } from './store.ts';
 
-const queryBi = async ({ env }: Site, sql: string): Promise<unknown[]> => {
-  const client = new pg.Client(env.BI_URL);
-  await client.connect();
-
-  const { rows } = await client.query(sql).finally(() => client.end());
-  return rows;
-};
+const queryBi = ({ env }: Site, sql: string) => queryOnce(env.BI_URL, sql);
 
 const totalSql = 'SELECT sum(saldo)::text AS total FROM credito.banco_saldos';
 
