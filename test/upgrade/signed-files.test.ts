@@ -1,5 +1,5 @@
 // Verifies the files that each release signed. `npm run test:upgrade -- --samples VERSION` saves those of a new one.
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
@@ -22,29 +22,26 @@ const alterJws = (text: string): string =>
 /** Changes the size of the first page. */
 const alterPage = (text: string): string => text.replace(/(?<=\/MediaBox \[ ?)0/, '1');
 
-describe.each(releasesSince('0.1.0').filter((version) => existsSync(samplesOf(version))))(
-  'the signed files of %s',
-  (version) => {
-    const names = signedFilesOf(version);
+describe.each(releasesSince('0.1.0'))('the signed files of %s', (version) => {
+  const names = signedFilesOf(version);
 
-    it.each(names)('%s verifies', (name) => assertVerifies(samplesOf(version), name, version));
+  it.each(names)('%s verifies', (name) => assertVerifies(samplesOf(version), name, version));
 
-    it.each(names)('%s is refused after a change', async (name) => {
-      const folder = mkdtempSync(join(tmpdir(), 'lastro-signed-'));
-      onTestFinished(() => rmSync(folder, { recursive: true }));
-      cpSync(samplesOf(version), folder, { recursive: true });
+  it.each(names)('%s is refused after a change', async (name) => {
+    const folder = mkdtempSync(join(tmpdir(), 'lastro-signed-'));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    cpSync(samplesOf(version), folder, { recursive: true });
 
-      const alter = name.endsWith('.pdf') ? alterPage : alterJws;
-      writeFileSync(join(folder, name), alter(readFileSync(join(folder, name), 'latin1')), 'latin1');
+    const alter = name.endsWith('.pdf') ? alterPage : alterJws;
+    writeFileSync(join(folder, name), alter(readFileSync(join(folder, name), 'latin1')), 'latin1');
 
-      const refusal = await verifySigned(folder, name).then(({ stdout }) => stdout, String);
-      expect(refusal).toMatch(/"status":"not_authentic"|"valid": ?false|cannot be trusted/);
-    });
+    const refusal = await verifySigned(folder, name).then(({ stdout }) => stdout, String);
+    expect(refusal).toMatch(/"status":"not_authentic"|"valid": ?false|cannot be trusted/);
+  });
 
-    it('come with public keys only', () => {
-      const { keys } = JSON.parse(readFileSync(join(samplesOf(version), keysFile), 'utf8'));
+  it('come with public keys only', () => {
+    const { keys } = JSON.parse(readFileSync(join(samplesOf(version), keysFile), 'utf8'));
 
-      expect(keys.map((key) => 'd' in key)).toEqual([false]);
-    });
-  },
-);
+    expect(keys.map((key) => 'd' in key)).toEqual([false]);
+  });
+});
