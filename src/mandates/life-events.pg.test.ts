@@ -152,9 +152,9 @@ it('apply prints each warning of a dry run, and says how to keep the old board u
     { instruments: [old, elected] },
   );
   const { stdout } = await desk.apply({ companies: [record] }, '--dry-run');
-  const previewed = [...stdout.matchAll(/^ {2}(?:warning|error): (?:\S+: )?(.*?)(?: at \S+Z)?$/gm)].map(
-    ([, text = '']) => text,
-  );
+  const previewed = [...stdout.matchAll(/^ {2}(?:warning|error): (?:\S+: )?(.*?)(?: at \S+Z)?$/gm)]
+    .map(([, text = '']) => text)
+    .filter((text) => !text.startsWith('confirmed by this change'));
 
   const printed = await warningsOf(record);
   expect(previewed.length).toBeGreaterThan(1);

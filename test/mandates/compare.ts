@@ -100,8 +100,8 @@ const playerOf = (desk: ModelDesk, names: Names) => {
   const instants = new Map<number, string>();
   // The model says how a record decides as it is written.
   const store = async (records: { companies: object[] }): Promise<void> => {
-    await desk
-      .apply({ ...records, companies: await confirmedIn(desk.db, records.companies) })
+    await confirmedIn(desk.db, records.companies)
+      .then((companies) => desk.apply({ ...records, companies }))
       .catch((error: unknown) => {
         throw new Refused(String(error));
       });

@@ -1,10 +1,12 @@
 // @module-tag slow
+
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import {
   type ChangingDesk,
   openChangingDesk,
   representative,
 } from '../../../test/services/builders/changing-desk.ts';
+import { confirmed } from '../../../test/services/builders/confirmed.ts';
 import { cnpjNumber } from '../../../test/services/builders/document-numbers.ts';
 import { combinationsOf } from '../../../test/services/builders/mandates.ts';
 import { headOfficeOf } from '../../shared/cpf-cnpj.ts';
@@ -28,10 +30,13 @@ const isListed = async (cnpj: string): Promise<boolean> =>
   (await desk.mandates(['worklist', '--json'])).stdout.includes(cnpj);
 
 it('storing what `convert` prints leaves a signed order alone, and keeps the signatures of an open one', async () => {
-  const { cnpj } = await desk.company(officers, ambiguous);
+  const record = await desk.company(officers, ambiguous);
+  const { cnpj } = record;
+  await desk.store(confirmed(record));
   const [signed, open] = [await desk.orderFor(cnpj), await desk.orderFor(cnpj)];
   await desk.sign(signed, 'A');
   await desk.sign(open, 'B');
+  await desk.store(record);
   expect(await isListed(cnpj)).toBe(true);
 
   const { stdout, stderr } = await desk.mandates(['convert', cnpj]);
@@ -93,9 +98,7 @@ it('lists the differences for branches and represented companies, to staff only'
 
 it('a company stays on the work list until a second person approves the confirmation', async () => {
   const record = await desk.company(officers, ambiguous);
-  const confirmedReadings = /add (\w+) to its "confirmedReadings"/
-    .exec((await desk.apply({ companies: [record] })).stderr)
-    ?.slice(1);
+  const { confirmedReadings } = confirmed(record) as { confirmedReadings?: string[] };
   const author = await desk.own('mandates:read mandates:write mandates:approve');
   const { body: change } = await desk.call<ChangeView>('POST', '/v1/mandates/changes', {
     as: author,

@@ -63,6 +63,10 @@ const confirmationsOf = (acts: readonly string[], general: readonly MandateRule[
     )
     .map((set) => confirmationOf(['acts_unnamed', set], general.map(wordingOf)));
 
+/** Spells a rule with `signers`, so that a confirmation outlasts `lastro mandates convert`. */
+const beforeConversion = ({ allow, ...rule }: MandateRule): MandateRule =>
+  allow ? { ...rule, signers: allow } : rule;
+
 /** @param isCapitalInDoubt whether a partner may be missing from the record */
 export const unnamedActDoubts = (examined: Examined, isCapitalInDoubt: boolean): Doubt[] => {
   const { company } = examined;
@@ -90,7 +94,9 @@ export const unnamedActDoubts = (examined: Examined, isCapitalInDoubt: boolean):
 
   return periods.map(({ value: { acts, rules: positions }, ...span }): Doubt => {
     const current = positions.flatMap((position) => rules[position] ?? []);
-    const [confirmation = '', ...alsoConfirmedBy] = confirmationsOf(acts, current);
+    const [confirmation = '', ...alsoConfirmedBy] = [current, current.map(beforeConversion)].flatMap(
+      (general) => confirmationsOf(acts, general),
+    );
     const parts = timeline(span, owners, (time) => owners.find((one) => contains(one, time))?.value ?? []);
     const waits = parts.flatMap(({ value: allOf, ...part }) =>
       acts.map(

@@ -121,7 +121,7 @@ describe('a dated death', () => {
       representative('S', 'procurador', { instrument: 's', delegatedBy: { cpf: cpfOfLetter(who) } }),
     ];
     const instruments = [
-      { id: 'p', kind: 'procuracao', issued: '2020-01-01' },
+      { id: 'p', kind: 'procuracao', issued: '2020-01-01', powers: ['sign_credit_contract'] },
       { id: 's', kind: 'substabelecimento', delegatedFrom: 'p', ...paper },
     ];
     const order = await desk.orderFor((await desk.company(people, anyOne, { instruments })).cnpj);
@@ -136,7 +136,13 @@ describe('a dated death', () => {
   });
 
   it("of a director leaves the company's attorney whom he appointed", async () => {
-    const grant = { id: 'p', kind: 'procuracao', issued: '2020-01-01', grantedBy: [cpfOfLetter('N')] };
+    const grant = {
+      id: 'p',
+      kind: 'procuracao',
+      issued: '2020-01-01',
+      grantedBy: [cpfOfLetter('N')],
+      powers: ['sign_credit_contract'],
+    };
     const people = [representative('N', 'diretor'), representative('P', 'procurador', { instrument: 'p' })];
     const { cnpj } = await desk.company(people, anyOne, { instruments: [grant] });
 

@@ -1,5 +1,6 @@
 // @module-tag slow
 // @module-tag extended
+
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { startMailSink } from '../../../sandbox/mail.ts';
 import {
@@ -7,6 +8,7 @@ import {
   openChangingDesk,
   representative,
 } from '../../../test/services/builders/changing-desk.ts';
+import { confirmedIn } from '../../../test/services/builders/confirmed.ts';
 import { eventually } from '../../../test/services/builders/desk.ts';
 import { notified, received } from '../../../test/services/builders/signing.ts';
 import { notifyParticipants } from '../assembly/notification.ts';
@@ -43,7 +45,7 @@ it('tells those who were asked to sign of each hold once, and asks them again wh
     await notified(desk, orderKey, 'order_held', index + 1);
     await notifyParticipants(desk.deps, { orderKey, requestId: 'req_repeated' }, new AbortController());
 
-    await desk.store(company);
+    await desk.store(...(await confirmedIn(desk.db, [company])));
     await notified(desk, orderKey, 'signature_requested', index + 2);
   }
 

@@ -1,6 +1,8 @@
 // @module-tag slow
+
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type ErasureDesk, openErasureDesk } from '../../../test/erasure/erasure-desk.ts';
+import { withActsConfirmed } from '../../../test/services/builders/confirmed.ts';
 import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
 import { combinationsOf } from '../../../test/services/builders/mandates.ts';
 import { register } from '../cli.ts';
@@ -20,13 +22,13 @@ const erasedFrom = async (n: number, administrador: 'all' | number = 'all') => {
     { ...person, ...term, until: '2024-06-30' },
     { cpf: cpfNumber(99), name: 'Regina Leal', ...term },
   ];
-  const company = {
+  const company = withActsConfirmed({
     cnpj: cnpjNumber(n),
     name: 'Tecelagem Ltda',
     instruments: [{ id: 'cs', kind: 'contrato_social', issued: '2020-02-01' }],
     people: [zilda, regina],
     rules: [{ power: '*', signers: [{ administrador }], instrument: 'cs' }],
-  };
+  });
   const file = { companies: [company], people: [person] };
 
   await desk.apply(file);

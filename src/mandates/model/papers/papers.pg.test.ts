@@ -171,7 +171,7 @@ it("shows a reviewer the condition of an attorney's grant, also while its renewa
   const company = {
     cnpj: cnpjNumber(20),
     name: 'Sertão',
-    instruments: papers.map((id) => ({ id, kind: 'procuracao', powers: ['open_account'] })),
+    instruments: papers.map((id) => ({ id, kind: 'procuracao', powers: ['operate_account'] })),
     people: papers.map((instrument) => person(20, 'Rita', 'procurador', { instrument, reservations })),
     rules: papers.map((instrument) => ({
       power: 'operate_account',
@@ -212,7 +212,7 @@ it('an order that names conditional attorneys is reviewed, with each question on
       {
         cnpj,
         name: 'Iório',
-        instruments: papers.map((id) => ({ id, kind: 'procuracao' })),
+        instruments: papers.map((id) => ({ id, kind: 'procuracao', powers: ['open_account'] })),
         people: [
           person(80, 'Alice', 'administrador'),
           ...papers.flatMap((instrument) =>
