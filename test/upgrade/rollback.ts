@@ -93,7 +93,7 @@ export const rollBack = async (version: Version, folder: string): Promise<void> 
   const output = followManual(old);
   assert.match(output, /The database and the object store agree\.\s*$/);
   assert.ok(
-    output.includes(lostOrder) && output.includes('saldos-2.csv'),
+    output.includes(lostOrder) && /LOST +table banco\.saldos/.test(output),
     `the losses are not listed:\n${output}`,
   );
 
