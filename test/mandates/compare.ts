@@ -94,6 +94,17 @@ const claimsOf = (bank: Bank, order: Order, view: View, names: Names): [string, 
 /** Thrown when the real order desk rejects a step of the scenario. */
 export class Refused extends Error {}
 
+/** A change in the model replaces the whole record, but the desk lifts a restriction only if told to. */
+const withLifts = (company: { people?: object[]; instruments?: object[] }): object => {
+  const { people, instruments, ...rest }: typeof company = JSON.parse(JSON.stringify(company));
+  return {
+    active: true,
+    ...rest,
+    people: people?.map((entry) => ({ revokedAt: false, suspended: false, ...entry })),
+    instruments: instruments?.map((paper) => ({ revokedAt: false, ...paper })),
+  };
+};
+
 const playerOf = (desk: ModelDesk, names: Names) => {
   const { as } = desk;
   const keys = new Map<number, string>();
@@ -101,7 +112,7 @@ const playerOf = (desk: ModelDesk, names: Names) => {
   // The model says how a record decides as it is written.
   const store = async (records: { companies: object[] }): Promise<void> => {
     await confirmedIn(desk.db, records.companies)
-      .then((companies) => desk.apply({ ...records, companies }))
+      .then((companies) => desk.apply({ ...records, companies: companies.map(withLifts) }))
       .catch((error: unknown) => {
         throw new Refused(String(error));
       });

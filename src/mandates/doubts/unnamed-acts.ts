@@ -65,7 +65,7 @@ const confirmationsOf = (acts: readonly string[], general: readonly MandateRule[
 
 /** Spells a rule with `signers`, so that a confirmation outlasts `lastro mandates convert`. */
 const beforeConversion = ({ allow, ...rule }: MandateRule): MandateRule =>
-  allow ? { ...rule, signers: allow } : rule;
+  allow ? ({ ...rule, signers: allow } as MandateRule) : rule;
 
 /** @param isCapitalInDoubt whether a partner may be missing from the record */
 export const unnamedActDoubts = (examined: Examined, isCapitalInDoubt: boolean): Doubt[] => {
