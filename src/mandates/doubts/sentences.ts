@@ -1,3 +1,4 @@
+import { orConfirm } from '../../shared/wording/doubts.ts';
 import { dayWords } from '../../shared/wording/formats.ts';
 import { and, reais } from '../../shared/wording/mandates.ts';
 import type { DoubtCode } from '../model/finding-classes.ts';
@@ -92,9 +93,4 @@ export const sentences = {
 export const inEnglish = ({ en }: Pick<Sentence, 'en'>, confirmation: string): string =>
   `${en}. If the record is right, add ${confirmation} to its "confirmedReadings"`;
 
-const orConfirm = ', ou confirme o cadastro como está';
-
 export const inPortuguese = ({ pt }: Sentence): string => `${pt}${orConfirm}`;
-
-/** Whether the text of a fact or of a reservation is the sentence of a doubt. */
-export const isDoubtText = (text: string): boolean => text.includes(orConfirm);

@@ -1,6 +1,6 @@
 import type { QuorumInput } from '../../quorum/contract.ts';
+import { isDoubtText } from '../../shared/wording/doubts.ts';
 import { assuming, conditionsOf } from '../analysis/conditions.ts';
-import { isDoubtText } from './sentences.ts';
 
 /** Returns an input as if its doubts were confirmed. A doubt proves nothing against an order that is already signed. */
 export const withoutDoubts = (input: QuorumInput): QuorumInput => {

@@ -1,3 +1,4 @@
+import { isDoubtText } from '../../shared/wording/doubts.ts';
 import {
   clauseWords,
   given,
@@ -158,7 +159,14 @@ export const presentationPtBr = {
   sourceUnavailable: 'Um sistema ainda não respondeu',
   technicalFailure: 'É uma falha técnica, não uma recusa.',
   factsMissing: (ways: readonly (readonly string[])[]) =>
-    `Pendência: falta registrar ${ways.map(all).join('; ou ') || 'um documento'}`,
+    ways.length > 0 && ways.every((facts) => facts.some(isDoubtText))
+      ? 'Pendência: falta registrar a correção ou a confirmação do cadastro, que tem uma dúvida'
+      : `Pendência: falta registrar ${
+          ways
+            .filter((facts) => !facts.some(isDoubtText))
+            .map(all)
+            .join('; ou ') || 'um documento'
+        }`,
   unreadRule: 'Pendência: uma regra em texto precisa ser lida',
   uncertainPeople: (names: readonly string[]) =>
     `Pendência: falta conferir uma ressalva ou o mandato de ${all(names) || 'quem assina'}`,
