@@ -1,7 +1,7 @@
 import { expect } from 'vitest';
 import type { MandateCompany } from '../../src/client/openapi.ts';
-import { doubtsOf } from '../../src/mandates/doubts/find-doubts.ts';
 import { checkEntry } from '../../src/mandates/model/check.ts';
+import { doubtsOf } from '../../src/mandates/model/doubts/find-doubts.ts';
 import { mandateOf } from '../../src/mandates/model/powers.ts';
 import { caseFor, caseOf } from '../../src/mandates/model/quorum-case.ts';
 import { ownDebt } from '../../src/mandates/model/reading/implied-acts.ts';

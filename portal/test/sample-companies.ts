@@ -127,11 +127,11 @@ export const fullCompany: MandateCompany = {
     { power: 'close_fx_contract', forbid: true, binds: 'company', instrument: 'procuracao' },
   ],
   approvals: [
+    { fact: 'conselho', upTo: '5.00', perOrder: true },
     {
       fact: 'ata',
       holds: false,
       upTo: '5.00',
-      perOrder: true,
       ...term,
       powers: ['open_account'],
       contract: 'CT-1',

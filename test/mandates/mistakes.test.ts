@@ -1,8 +1,8 @@
 // @module-tag slow
 import { expect, test } from 'vitest';
-import { doubtsOf } from '../../src/mandates/doubts/find-doubts.ts';
 import { withoutDoubts } from '../../src/mandates/doubts/signed-orders.ts';
 import { checkEntry } from '../../src/mandates/model/check.ts';
+import { doubtsOf } from '../../src/mandates/model/doubts/find-doubts.ts';
 import type { Company } from '../../src/mandates/model/schema.ts';
 import type { QuorumInput } from '../../src/quorum/contract.ts';
 import { checkSigners, decideUnhashed, parseInput } from '../../src/quorum/quorum.ts';

@@ -1,4 +1,4 @@
-import { type EditedVersion, editsIn } from '../../src/mandates/doubts/edits.ts';
+import { type EditedVersion, editsIn } from '../../src/mandates/model/doubts/edits.ts';
 import type { DoubtCode } from '../../src/mandates/model/finding-classes.ts';
 import type { Company, Instrument, MandateRule, Representative } from '../../src/mandates/model/schema.ts';
 import { cnpjNumber } from '../services/builders/document-numbers.ts';

@@ -1,6 +1,7 @@
 /** Builders of small company records, and who may sign under them, for the tests of the mandate model. */
-import type { Evidence } from '../../src/mandates/doubts/doubt.ts';
+
 import { checkEntry } from '../../src/mandates/model/check.ts';
+import type { Evidence } from '../../src/mandates/model/doubts/doubt.ts';
 import type { Versioned } from '../../src/mandates/model/holdings.ts';
 import { mandateAsWritten, mandateOf, powersFor } from '../../src/mandates/model/powers.ts';
 import type { ImpliedAct } from '../../src/mandates/model/reading/implied-acts.ts';

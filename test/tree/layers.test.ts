@@ -24,7 +24,7 @@ const useCases = [
 
 const mandates = [
   ...['model', 'file', 'analysis'],
-  ...['store', 'restore', 'source', 'erasure'],
+  ...['store', 'doubts', 'restore', 'source', 'erasure'],
   ...['access.ts', 'audit.ts', 'download.ts', 'uploads.ts', 'view'],
   ...['conversion', 'apply.ts', 'changes', 'sheet', 'statement', 'records', 'worklist', 'upgrade'],
   'commands',

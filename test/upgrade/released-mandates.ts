@@ -1,13 +1,12 @@
 // Stored records in the `signers` spelling get the answers of a release, by its own compiler and engine, except where a
-// wrong result was corrected or a doubt makes signers wait. Neither lets a new set sign.
+// doubt makes signers wait. That never lets a new set sign.
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
-import { doubtsOf } from '../../src/mandates/doubts/find-doubts.ts';
 import type { Party } from '../../src/mandates/doubts/open-doubts.ts';
-import type { Company } from '../../src/mandates/model/schema.ts';
+import { doubtsOf } from '../../src/mandates/model/doubts/find-doubts.ts';
 import type { QuorumInput } from '../../src/quorum/contract.ts';
-import { cpfOf, now } from '../mandates/records.ts';
+import { now } from '../mandates/records.ts';
 import { acts, signersCase } from '../mandates/signers-records.ts';
 import { checkout, installRelease, type Version } from './releases.ts';
 
@@ -36,25 +35,17 @@ const openDecider = async (root: string, compiler = 'mandateOf') => {
 const missingFrom = ({ sets }: Answer, other: Answer): string[][] =>
   sets.filter((set) => !other.sets.some((known) => known.every((person) => set.includes(person))));
 
-const attorneys = [...'PQRS'].map(cpfOf);
-
-/** Whether the record's wording explains the loss: these attorneys were appointed against a prohibition. */
-const isCorrected = ({ rules = [], instruments = [] }: Company, lost: string[][]): boolean =>
-  rules.some(({ forbid }) => forbid) &&
-  instruments.some(({ kind }) => kind === 'procuracao') &&
-  lost.every((set) => set.some((person) => attorneys.includes(person)));
-
 export const compareReleasedMandates = async (version: Version): Promise<void> => {
   const [released, current] = [
     await openDecider(installRelease(version)),
     await openDecider(checkout, 'mandateAsWritten'),
   ];
   const withDoubts = await openDecider(checkout);
-  const counts = { quorum: 0, other: 0, corrected: 0, withoutDoubts: 0 };
+  const counts = { quorum: 0, other: 0, withoutDoubts: 0 };
   const wrong: string[] = [];
 
   for (let seed = 0; seed < records; seed++) {
-    const { record, party } = signersCase(seed);
+    const { party } = signersCase(seed);
     const approval = [true, true, null, false][seed % 4];
     const [before, after] = [released(party, approval), current(party, approval)];
     const decided = withDoubts(party, approval);
@@ -70,8 +61,6 @@ export const compareReleasedMandates = async (version: Version): Promise<void> =
 
       if (isDeepStrictEqual(old, next)) {
         counts[old.verdict === 'quorum' ? 'quorum' : 'other'] += 1;
-      } else if (missingFrom(next, old).length === 0 && isCorrected(record, missingFrom(old, next))) {
-        counts.corrected += 1;
       } else {
         wrong.push(`seed ${seed}, ${act.power}, ${act.amountCents}: ${JSON.stringify([old, next])}`);
       }

@@ -1,5 +1,5 @@
 import { plainMoney } from '../../shared/wording/formats.ts';
-import type { ActKind } from './acts.ts';
+import type { ActKind } from '../model/acts.ts';
 
 const amountText = (amount: ActKind['amount']): string => {
   if (amount === null) return 'without an amount';

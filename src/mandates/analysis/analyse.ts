@@ -5,7 +5,7 @@ import { Problem } from '../../platform/http/problem.ts';
 import type { QuorumInput } from '../../quorum/contract.ts';
 import { namesIn } from '../../quorum/quorum.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
-import { openBudget } from './acts.ts';
+import { openBudget } from '../model/acts.ts';
 import { runTask, type Task, type TaskInput, type TaskResult } from './tasks.ts';
 import type { Analysis } from './worker.ts';
 

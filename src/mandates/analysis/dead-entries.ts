@@ -1,7 +1,7 @@
 import type { QuorumInput, QuorumOutput, Restriction, Rule } from '../../quorum/contract.ts';
 import { checkSigners, decideUnhashed, namesIn, ruleApplies } from '../../quorum/quorum.ts';
+import { actsOf, type Budget } from '../model/acts.ts';
 import { caseFor } from '../model/quorum-case.ts';
-import { actsOf, type Budget } from './acts.ts';
 import { assuming } from './conditions.ts';
 
 /** Finds the entries of a record that cannot have the effect for which they were written, with today's people. */

@@ -3,10 +3,10 @@ import { companyWithAttorneys } from '../../../test/mandates/many-attorneys.ts';
 import { cpfNumber } from '../../../test/services/builders/document-numbers.ts';
 import type { QuorumInput } from '../../quorum/contract.ts';
 import { decideUnhashed } from '../../quorum/quorum.ts';
+import { actsOf, openBudget } from '../model/acts.ts';
 import { mandateOf } from '../model/powers.ts';
 import { caseFor, caseOf } from '../model/quorum-case.ts';
 import { companySchema } from '../model/schema.ts';
-import { actsOf, openBudget } from './acts.ts';
 import { impactOf, instantsOf } from './impact.ts';
 import { openReduction } from './reduce.ts';
 

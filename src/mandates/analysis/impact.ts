@@ -1,7 +1,14 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { QuorumInput } from '../../quorum/contract.ts';
 import { namesIn, openSignerCheck, replayCase } from '../../quorum/quorum.ts';
-import { type ActKind, actsOf, type Budget, mergeAmountRanges, namedPowers, withAllFacts } from './acts.ts';
+import {
+  type ActKind,
+  actsOf,
+  type Budget,
+  mergeAmountRanges,
+  namedPowers,
+  withAllFacts,
+} from '../model/acts.ts';
 import { assuming, conditionsOf } from './conditions.ts';
 import { byNeeds } from './needs.ts';
 import { openReduction, type Reduced, type ReducedAct } from './reduce.ts';

@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { ActKind } from './acts.ts';
+import type { ActKind } from '../model/acts.ts';
 
 const dimensions = ['power', 'channel', 'product'] as const;
 

@@ -1,9 +1,9 @@
 import { hasAmount } from '../../partners/partners.ts';
 import type { QuorumInput } from '../../quorum/contract.ts';
 import { checkSigners, decideUnhashed, factsInPlay, replayCase } from '../../quorum/quorum.ts';
+import { type ActKind, actsOf, type Budget, mergeAmountRanges } from '../model/acts.ts';
 import { caseFor } from '../model/quorum-case.ts';
 import { isAboutGrantors, isAboutQuotas } from '../model/reading/implied-acts.ts';
-import { type ActKind, actsOf, type Budget, mergeAmountRanges } from './acts.ts';
 import { assuming, conditionsOf } from './conditions.ts';
 import { smallestWith } from './impact.ts';
 

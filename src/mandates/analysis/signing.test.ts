@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
+import { openBudget } from '../model/acts.ts';
 import { checkEntry } from '../model/check.ts';
 import { mandateAsWritten } from '../model/powers.ts';
 import { caseOf, openIds } from '../model/quorum-case.ts';
 import type { Company } from '../model/schema.ts';
 import { readHoldings } from '../store/records.ts';
 import { namesOf } from '../view/company.ts';
-import { openBudget } from './acts.ts';
 import { signingTable } from './signing.ts';
 import { runTask } from './tasks.ts';
 

@@ -1,10 +1,10 @@
 import type { Approval } from '../../partners/contract.ts';
 import type { QuorumInput, QuorumOutput } from '../../quorum/contract.ts';
 import { checkSigners, decideUnhashed, factsInPlay, namesIn } from '../../quorum/quorum.ts';
+import { type ActKind, actsOf, type Budget, mergeAmountRanges, withAllFacts } from '../model/acts.ts';
 import { approvalOfFact } from '../model/approval-terms.ts';
 import { caseFor } from '../model/quorum-case.ts';
 import { contains, spanOf } from '../model/terms.ts';
-import { type ActKind, actsOf, type Budget, mergeAmountRanges, withAllFacts } from './acts.ts';
 import { assuming, type Condition, conditionsOf } from './conditions.ts';
 import { openReduction } from './reduce.ts';
 

@@ -1,6 +1,6 @@
 import type { Approval } from '../../partners/contract.ts';
 import type { QuorumInput } from '../../quorum/contract.ts';
-import type { Budget } from './acts.ts';
+import type { Budget } from '../model/acts.ts';
 import { type Examined, findDeadEntries } from './dead-entries.ts';
 import { checkGrantors, type Grant } from './grantors.ts';
 import { impactOf } from './impact.ts';

@@ -1,4 +1,4 @@
-import { openBudget } from './acts.ts';
+import { openBudget } from '../model/acts.ts';
 import { runTask, type Task, type TaskInput, type TaskResult } from './tasks.ts';
 
 export type Analysis = { task: Task; given: TaskInput<Task>; budgetMs: number };

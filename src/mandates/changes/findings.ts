@@ -1,19 +1,20 @@
 import type { QuorumInput } from '../../quorum/contract.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
-import { namedPowers } from '../analysis/acts.ts';
 import { analyse } from '../analysis/analyse.ts';
 import { instantsOf } from '../analysis/impact.ts';
 import { vacancies } from '../analysis/lint.ts';
 import { lookAheadDays } from '../analysis/tasks.ts';
 import { fieldOf } from '../file/read.ts';
+import { namedPowers } from '../model/acts.ts';
 import { holds } from '../model/groups.ts';
 import { type Dated, termOf } from '../model/instruments.ts';
 import { type Mandate, originAt } from '../model/powers.ts';
 import { namedRoles } from '../model/role-spellings.ts';
 import { type Company, documentOf, type Path } from '../model/schema.ts';
+import { lastDayOf } from '../model/terms.ts';
 import { findingKey } from '../model/warnings.ts';
-import { endsOf, lastDayOf, restrictionStartsOf, statesOf } from '../view/ends.ts';
+import { endsOf, restrictionStartsOf, statesOf } from '../view/ends.ts';
 import { shortStaffedRules } from '../view/short-staffed.ts';
 import type { Preview } from './schema.ts';
 

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
-import { doubtsOf } from '../doubts/find-doubts.ts';
 import { checkEntry } from '../model/check.ts';
+import { doubtsOf } from '../model/doubts/find-doubts.ts';
 import { mandateAsWritten } from '../model/powers.ts';
 import { caseOf, openIds } from '../model/quorum-case.ts';
 import type { Company } from '../model/schema.ts';

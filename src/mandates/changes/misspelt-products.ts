@@ -2,7 +2,7 @@
 // individual's procurações, and about an area whose product the rules spell differently.
 
 import type { Db } from '../../platform/postgres/pool.ts';
-import { isAlike } from '../doubts/product-doubts.ts';
+import { isAlike } from '../model/doubts/product-doubts.ts';
 import { type Entry, type Kind, keyOf } from '../model/schema.ts';
 import type { Preview } from './schema.ts';
 

@@ -1,9 +1,9 @@
 import { analyse } from '../analysis/analyse.ts';
 import type { Examined } from '../analysis/dead-entries.ts';
 import { awaitsFirstAttorney } from '../analysis/lint.ts';
-import { exceptionalActs } from '../doubts/unnamed-acts.ts';
 import { fieldOf } from '../file/read.ts';
 import { isOfHeadOffice } from '../model/branches.ts';
+import { exceptionalActs } from '../model/doubts/unnamed-acts.ts';
 import type { NoteCode } from '../model/finding-classes.ts';
 import { type Term, termOf } from '../model/instruments.ts';
 import { boundsOf, grantTermOf, validityOf } from '../model/members.ts';

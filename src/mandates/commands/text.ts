@@ -1,10 +1,10 @@
 import { isUrgent, shownFindings } from '../../shared/wording/shown-findings.ts';
 import { actText } from '../analysis/act-text.ts';
-import type { ActKind } from '../analysis/acts.ts';
 import type { Condition } from '../analysis/conditions.ts';
 import { withoutRepeats } from '../analysis/merge.ts';
 import { hasNoSigners } from '../analysis/signing.ts';
 import type { Preview } from '../changes/schema.ts';
+import type { ActKind } from '../model/acts.ts';
 import type { CompanyView } from '../view/schema.ts';
 
 /** Mandates and changes as text for a terminal. */

@@ -1,13 +1,4 @@
 import type { Reach } from '../../quorum/quorum.ts';
-import { centsOf, reaisOf } from '../model/fields.ts';
-import { holds } from '../model/groups.ts';
-import { termOf } from '../model/instruments.ts';
-import { validityOf } from '../model/members.ts';
-import { reachOf } from '../model/reading/context.ts';
-import { reachOfNeeds } from '../model/reading/inference/approvals.ts';
-import { specialClauseOf } from '../model/reading/inference/special-clauses.ts';
-import { maxOf, minOf } from '../model/reading/wording.ts';
-import { documentOf, type Instrument, type Representative, type Signers } from '../model/schema.ts';
 import {
   type Clause,
   type Derived,
@@ -17,8 +8,17 @@ import {
   scopeFields,
   shortened,
   withNeeds,
-} from './clauses.ts';
-import { type Part, partition } from './partition.ts';
+} from '../model/conversion/clauses.ts';
+import { type Part, partition } from '../model/conversion/partition.ts';
+import { centsOf, reaisOf } from '../model/fields.ts';
+import { holds } from '../model/groups.ts';
+import { termOf } from '../model/instruments.ts';
+import { validityOf } from '../model/members.ts';
+import { reachOf } from '../model/reading/context.ts';
+import { reachOfNeeds } from '../model/reading/inference/approvals.ts';
+import { specialClauseOf } from '../model/reading/inference/special-clauses.ts';
+import { maxOf, minOf } from '../model/reading/wording.ts';
+import { documentOf, type Instrument, type Representative, type Signers } from '../model/schema.ts';
 
 /** Rewrites a power of attorney: its rules' acts become `powers`, their ceiling `upTo`, and their co-signers a `require`. */
 

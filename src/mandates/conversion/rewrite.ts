@@ -1,5 +1,8 @@
 import { hasAmount } from '../../partners/partners.ts';
 import { compile } from '../model/compile.ts';
+import { convertByLaws } from '../model/conversion/by-laws.ts';
+import { type Clause, clausesOf, type Derived, type Source } from '../model/conversion/clauses.ts';
+import { canSplit } from '../model/conversion/partition.ts';
 import { reaisOf } from '../model/fields.ts';
 import { holds } from '../model/groups.ts';
 import { earliest, replacedAfter } from '../model/instruments.ts';
@@ -16,9 +19,6 @@ import {
 } from '../model/schema.ts';
 import { bindTemplate } from '../model/templates.ts';
 import { convertPowerOfAttorney, keepToByLaws } from './attorneys.ts';
-import { convertByLaws } from './by-laws.ts';
-import { type Clause, clausesOf, type Derived, type Source } from './clauses.ts';
-import { canSplit } from './partition.ts';
 
 /** Rewrites a record by its wording alone. `propose.ts` checks the result with the engine. */
 

@@ -1,9 +1,9 @@
 import { hash } from 'node:crypto';
 import { type Db, prepared } from '../../platform/postgres/pool.ts';
+import { type Edit, type EditedVersion, editsIn } from '../model/doubts/edits.ts';
 import type { Versioned } from '../model/holdings.ts';
 import { erasureReason } from '../store/history.ts';
 import { readHoldings, readOwnOrHeadOffice } from '../store/records.ts';
-import { type Edit, type EditedVersion, editsIn } from './edits.ts';
 import type { Party } from './open-doubts.ts';
 
 /** Reads what the doubts about a record depend on beside its content: its earlier versions, and the areas' products. */

@@ -4,6 +4,9 @@ import { analyse } from '../analysis/analyse.ts';
 import { lookAheadDays } from '../analysis/tasks.ts';
 import { fieldOf } from '../file/read.ts';
 import { withPowersUsed } from '../model/check.ts';
+import type { Doubt } from '../model/doubts/doubt.ts';
+import { ownDoubtsOf } from '../model/doubts/find-doubts.ts';
+import { inEnglish, inPortuguese } from '../model/doubts/sentences.ts';
 import type { DoubtCode } from '../model/finding-classes.ts';
 import type { Versioned } from '../model/holdings.ts';
 import { mandateWith } from '../model/powers.ts';
@@ -11,10 +14,7 @@ import { caseOf, openIds } from '../model/quorum-case.ts';
 import { impliedActsOf } from '../model/reading/implied-acts.ts';
 import { coversAct } from '../model/reading/wording.ts';
 import type { Company, Content } from '../model/schema.ts';
-import type { Doubt } from './doubt.ts';
-import { ownDoubtsOf } from './find-doubts.ts';
 import type { OpenDoubt } from './schema.ts';
-import { inEnglish, inPortuguese } from './sentences.ts';
 
 /** Lists the doubts that a person should settle, in the words that every command and page uses. */
 

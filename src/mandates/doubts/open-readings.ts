@@ -1,10 +1,10 @@
 import { dayWords } from '../../shared/wording/formats.ts';
 import { fieldOf } from '../file/read.ts';
 import { fewerSigners } from '../model/departure-warnings.ts';
+import { inEnglish } from '../model/doubts/sentences.ts';
 import type { Versioned } from '../model/holdings.ts';
 import { openDoubts, type Party, type Setting } from './open-doubts.ts';
 import type { OpenDoubt } from './schema.ts';
-import { inEnglish } from './sentences.ts';
 
 /** A finding that `confirmedReadings` can end: a doubt, or the note that an officer's departure lowers a count. */
 export type OpenReading = Omit<OpenDoubt, 'code'> & { code: OpenDoubt['code'] | 'fewer_signers' };

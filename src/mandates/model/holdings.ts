@@ -1,7 +1,7 @@
 import type { Rule } from '../../quorum/contract.ts';
-import type { Evidence } from '../doubts/doubt.ts';
 import { withHeadOffice } from './branches.ts';
 import { compile } from './compile.ts';
+import type { Evidence } from './doubts/doubt.ts';
 import { consentIdOf } from './partners/consent.ts';
 import { type Company, isExplicit } from './schema.ts';
 

@@ -1,10 +1,10 @@
 import { type CompanyPowers, withPersonIds } from '../../partners/partners.ts';
 import type { Restriction, Rule } from '../../quorum/contract.ts';
 import { namesIn, versionFor } from '../../quorum/quorum.ts';
-import type { Doubt } from '../doubts/doubt.ts';
-import { doubtsOf } from '../doubts/find-doubts.ts';
-import { withWaits } from '../doubts/waits/waits.ts';
 import { type Compiled, compile } from './compile.ts';
+import type { Doubt } from './doubts/doubt.ts';
+import { doubtsOf } from './doubts/find-doubts.ts';
+import { withWaits } from './doubts/waits/waits.ts';
 import { listedCompanies, type Part, partsOf, type Versioned } from './holdings.ts';
 import { chainOf } from './instruments.ts';
 import { loweredCountsOf } from './lowered-counts.ts';

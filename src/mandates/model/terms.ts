@@ -1,4 +1,5 @@
 import type { Membership } from '../../quorum/contract.ts';
+import { dayInBrazil } from '../../shared/brazil-time.ts';
 
 /** `[start, end)` in milliseconds; an open bound is infinite. */
 export type Span = { start: number; end: number };
@@ -124,3 +125,6 @@ export const united = (members: readonly Membership[]): Membership[] => {
   }
   return kept;
 };
+
+/** The last valid day of something that ends at this instant. */
+export const lastDayOf = (end: string): string => dayInBrazil(new Date(Date.parse(end) - 1));

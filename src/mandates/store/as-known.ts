@@ -1,5 +1,5 @@
 import type { Db } from '../../platform/postgres/pool.ts';
-import { withPastDoubts } from '../doubts/past-readings.ts';
+import { withPastDoubts } from '../model/doubts/past-readings.ts';
 import type { Versioned } from '../model/holdings.ts';
 import { type Dated, statedStartOf, termOf } from '../model/instruments.ts';
 import type { Company } from '../model/schema.ts';

@@ -1,6 +1,6 @@
 import type { Db } from '../../platform/postgres/pool.ts';
 import { isErasedSeat } from '../../shared/wording/erased-seat.ts';
-import { withPastDoubts } from '../doubts/past-readings.ts';
+import { withPastDoubts } from '../model/doubts/past-readings.ts';
 import type { Versioned } from '../model/holdings.ts';
 import type { Company, Content, Kind, Person, Representative } from '../model/schema.ts';
 import { type CompanyVersion, withCorrections } from './corrections.ts';

@@ -1,7 +1,6 @@
 import type { Db } from '../../platform/postgres/pool.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { actText } from '../analysis/act-text.ts';
-import { openBudget } from '../analysis/acts.ts';
 import {
   type ChangedActs,
   namedChanges,
@@ -9,6 +8,7 @@ import {
   signerChanges,
 } from '../analysis/signer-changes.ts';
 import { recordsOf } from '../file/write.ts';
+import { openBudget } from '../model/acts.ts';
 import { withPowersUsed } from '../model/check.ts';
 import type { Versioned } from '../model/holdings.ts';
 import { mandateAsWritten } from '../model/powers.ts';

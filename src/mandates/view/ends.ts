@@ -4,6 +4,7 @@ import { clauseWords, instrumentName } from '../../shared/wording/mandates.ts';
 import { earliest, type Term, termOf } from '../model/instruments.ts';
 import { grantOf, grantTermOf } from '../model/members.ts';
 import type { Company, Instrument, Representative } from '../model/schema.ts';
+import { lastDayOf } from '../model/terms.ts';
 import type { EntryState } from './schema.ts';
 
 export const endKinds = ['term', 'instrument', 'rule', 'approval'] as const;
@@ -21,9 +22,6 @@ export type End = {
   day: string;
   isRevocation: boolean;
 };
-
-/** The last valid day of something that ends at this instant. */
-export const lastDayOf = (end: string): string => dayInBrazil(new Date(Date.parse(end) - 1));
 
 /**
  * Returns a representative's last day in office, ignoring revocations. A sub-delegation ends no later than

@@ -1,6 +1,6 @@
-import { ownDoubtsOf } from '../doubts/find-doubts.ts';
 import { describeDoubt } from '../doubts/open-doubts.ts';
 import { loweredBoards, type OpenReading } from '../doubts/open-readings.ts';
+import { ownDoubtsOf } from '../model/doubts/find-doubts.ts';
 import type { Versioned } from '../model/holdings.ts';
 import { countsWholeRole } from '../model/papers/holders.ts';
 import type { Company } from '../model/schema.ts';

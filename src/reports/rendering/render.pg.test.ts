@@ -154,9 +154,9 @@ describe('produceReport', () => {
     const columns = columnsOf('order-events');
     expect(await readReport(none.path, 'parquet', columns)).toEqual([]);
     const { connection } = fixture.session;
-    await connection.run(
-      `CREATE OR REPLACE TEMP VIEW no_rows AS SELECT ${columns.map(({ name }) => `NULL AS ${name}`).join(', ')} WHERE false`,
-    );
+    const sqlTypes = { timestamp: 'TIMESTAMPTZ', integer: 'BIGINT' };
+    const nulls = columns.map(({ name, type }) => `NULL::${sqlTypes[type] ?? 'VARCHAR'} AS ${name}`);
+    await connection.run(`CREATE OR REPLACE TEMP VIEW no_rows AS SELECT ${nulls} WHERE false`);
     for (const [format, write] of Object.entries({
       csv: (file: OutputFile) => writeCsv(file, {}),
       json: writeJson,

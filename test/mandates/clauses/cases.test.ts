@@ -1,9 +1,9 @@
 // @module-tag slow
 import { expect, test } from 'vitest';
 import { ruleAdvice } from '../../../src/mandates/changes/rule-advice.ts';
-import { doubtsOf } from '../../../src/mandates/doubts/find-doubts.ts';
 import { fieldOf } from '../../../src/mandates/file/read.ts';
 import { checkEntry } from '../../../src/mandates/model/check.ts';
+import { doubtsOf } from '../../../src/mandates/model/doubts/find-doubts.ts';
 import { mandateAsWritten } from '../../../src/mandates/model/powers.ts';
 import type { Company } from '../../../src/mandates/model/schema.ts';
 import { companyWarnings } from '../../../src/mandates/model/warnings.ts';

@@ -1,7 +1,7 @@
 // @module-tag slow
 import { expect, test } from 'vitest';
-import { openBudget } from '../../../src/mandates/analysis/acts.ts';
 import { impactOf } from '../../../src/mandates/analysis/impact.ts';
+import { openBudget } from '../../../src/mandates/model/acts.ts';
 import { checkEntry } from '../../../src/mandates/model/check.ts';
 import { fewerSigners } from '../../../src/mandates/model/departure-warnings.ts';
 import { mandateAsWritten } from '../../../src/mandates/model/powers.ts';

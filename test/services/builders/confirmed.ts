@@ -1,5 +1,5 @@
 import { readParty } from '../../../src/mandates/doubts/evidence.ts';
-import { ownDoubtsOf } from '../../../src/mandates/doubts/find-doubts.ts';
+import { ownDoubtsOf } from '../../../src/mandates/model/doubts/find-doubts.ts';
 import { companySchema } from '../../../src/mandates/model/schema.ts';
 import { readVersionAt } from '../../../src/mandates/store/records.ts';
 import type { Db } from '../../../src/platform/postgres/pool.ts';

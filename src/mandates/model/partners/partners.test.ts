@@ -13,8 +13,8 @@ import {
   signersIn,
 } from '../../../../test/mandates/records.ts';
 import { cnpjNumber } from '../../../../test/services/builders/document-numbers.ts';
-import { doubtsOf } from '../../doubts/find-doubts.ts';
 import { checkEntry } from '../check.ts';
+import { doubtsOf } from '../doubts/find-doubts.ts';
 import type { Company, MandateRule, Representative } from '../schema.ts';
 import { companyWarnings } from '../warnings.ts';
 

@@ -1,8 +1,8 @@
-import type { Fact, Restriction, Rule } from '../../../quorum/contract.ts';
-import type { Compiled } from '../../model/compile.ts';
-import type { ImpliedAct } from '../../model/reading/implied-acts.ts';
-import type { Stated } from '../../model/reading/wording.ts';
-import type { Company, Path } from '../../model/schema.ts';
+import type { Fact, Restriction, Rule } from '../../../../quorum/contract.ts';
+import type { Compiled } from '../../compile.ts';
+import type { ImpliedAct } from '../../reading/implied-acts.ts';
+import type { Stated } from '../../reading/wording.ts';
+import type { Company, Path } from '../../schema.ts';
 
 export type WaitedPart = {
   company: Company;

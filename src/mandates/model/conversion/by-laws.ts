@@ -1,9 +1,9 @@
-import type { Reach } from '../../quorum/quorum.ts';
-import { isAttorneyRole } from '../model/papers/attorneys.ts';
-import { reachOf } from '../model/reading/context.ts';
-import { actsImplying } from '../model/reading/implied-acts.ts';
-import { headsOf, reachOfNeeds } from '../model/reading/inference/approvals.ts';
-import { specialClauseOf } from '../model/reading/inference/special-clauses.ts';
+import type { Reach } from '../../../quorum/quorum.ts';
+import { isAttorneyRole } from '../papers/attorneys.ts';
+import { reachOf } from '../reading/context.ts';
+import { actsImplying } from '../reading/implied-acts.ts';
+import { headsOf, reachOfNeeds } from '../reading/inference/approvals.ts';
+import { specialClauseOf } from '../reading/inference/special-clauses.ts';
 import {
   admits,
   comparisons,
@@ -16,9 +16,9 @@ import {
   maxOf,
   minOf,
   overlaps,
-} from '../model/reading/wording.ts';
-import type { MandateRule } from '../model/schema.ts';
-import { datesOf, hullOf, intersection, spanOf } from '../model/terms.ts';
+} from '../reading/wording.ts';
+import type { MandateRule } from '../schema.ts';
+import { datesOf, hullOf, intersection, spanOf } from '../terms.ts';
 import {
   type Clause,
   type Derived,

@@ -1,5 +1,5 @@
-import type { Compiled } from '../../model/compile.ts';
-import { doubtPrefix } from '../../model/reading/implied-acts.ts';
+import type { Compiled } from '../../compile.ts';
+import { doubtPrefix } from '../../reading/implied-acts.ts';
 import type { Doubt } from '../doubt.ts';
 import { inPortuguese } from '../sentences.ts';
 import { withActsWait, withProductWait } from './acts.ts';

@@ -1,9 +1,9 @@
-import type { Reach } from '../../quorum/quorum.ts';
-import type { Compiled } from '../model/compile.ts';
-import type { DoubtCode } from '../model/finding-classes.ts';
-import type { Stated } from '../model/reading/wording.ts';
-import type { Company, MandateRule, Representative } from '../model/schema.ts';
-import type { Span } from '../model/terms.ts';
+import type { Reach } from '../../../quorum/quorum.ts';
+import type { Compiled } from '../compile.ts';
+import type { DoubtCode } from '../finding-classes.ts';
+import type { Stated } from '../reading/wording.ts';
+import type { Company, MandateRule, Representative } from '../schema.ts';
+import type { Span } from '../terms.ts';
 import type { Edit } from './edits.ts';
 import type { Sentence } from './sentences.ts';
 

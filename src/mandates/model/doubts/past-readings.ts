@@ -1,4 +1,4 @@
-import type { Company } from '../model/schema.ts';
+import type { Company } from '../schema.ts';
 import { ownDoubtsOf } from './find-doubts.ts';
 
 /**

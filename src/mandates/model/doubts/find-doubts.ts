@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
-import { type Compiled, compile } from '../model/compile.ts';
-import { entriesInForce, type Versioned } from '../model/holdings.ts';
-import { indexed } from '../model/members.ts';
+import { type Compiled, compile } from '../compile.ts';
+import { entriesInForce, type Versioned } from '../holdings.ts';
+import { indexed } from '../members.ts';
 import { countDoubts } from './count-doubts.ts';
 import type { ClauseRef, Doubt, Examined, Wait } from './doubt.ts';
 import { copyDoubts, holderDoubts } from './holder-doubts.ts';

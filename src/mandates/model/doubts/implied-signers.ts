@@ -1,10 +1,10 @@
-import type { Alternative, Requirement } from '../../quorum/contract.ts';
-import { sum } from '../../shared/sum.ts';
-import type { Compiled } from '../model/compile.ts';
-import { isAttorneyRole } from '../model/papers/attorneys.ts';
-import { isAtLeast, isSubset, type Stated } from '../model/reading/wording.ts';
-import type { Office } from '../model/terms.ts';
-import { headsNeeded, type ShareRequirement } from '../model/whole-pools.ts';
+import type { Alternative, Requirement } from '../../../quorum/contract.ts';
+import { sum } from '../../../shared/sum.ts';
+import type { Compiled } from '../compile.ts';
+import { isAttorneyRole } from '../papers/attorneys.ts';
+import { isAtLeast, isSubset, type Stated } from '../reading/wording.ts';
+import type { Office } from '../terms.ts';
+import { headsNeeded, type ShareRequirement } from '../whole-pools.ts';
 
 /** Whether those who meet one rule always meet another. It looks at who holds each role, and at nobody's limits. */
 

@@ -1,10 +1,10 @@
-import type { Alternative, Requirement, Rule } from '../../../quorum/contract.ts';
-import { isDelegatedId } from '../../../quorum/quorum.ts';
-import { roleId } from '../../../shared/wording/roles.ts';
-import type { Compiled } from '../../model/compile.ts';
-import { weightAt } from '../../model/partners/capital.ts';
-import { contains, datesOf, type Office, peopleAt, spanOf, timeline } from '../../model/terms.ts';
-import { headsNeeded, poolOf, requirementsOf } from '../../model/whole-pools.ts';
+import type { Alternative, Requirement, Rule } from '../../../../quorum/contract.ts';
+import { isDelegatedId } from '../../../../quorum/quorum.ts';
+import { roleId } from '../../../../shared/wording/roles.ts';
+import type { Compiled } from '../../compile.ts';
+import { weightAt } from '../../partners/capital.ts';
+import { contains, datesOf, type Office, peopleAt, spanOf, timeline } from '../../terms.ts';
+import { headsNeeded, poolOf, requirementsOf } from '../../whole-pools.ts';
 import { type CountWait, clauseAt } from '../doubt.ts';
 import { rulesOf, type WaitContext, withAdded } from './additions.ts';
 

@@ -1,10 +1,10 @@
-import { isOfHeadOffice } from '../model/branches.ts';
-import type { Compiled } from '../model/compile.ts';
-import { chainOf, startOf } from '../model/instruments.ts';
-import { citesPowerOfAttorney } from '../model/papers/attorneys.ts';
-import { reachOf } from '../model/reading/context.ts';
-import { actsImplying, impliedActsOf } from '../model/reading/implied-acts.ts';
-import { headsOf } from '../model/reading/inference/approvals.ts';
+import { isOfHeadOffice } from '../branches.ts';
+import type { Compiled } from '../compile.ts';
+import { chainOf, startOf } from '../instruments.ts';
+import { citesPowerOfAttorney } from '../papers/attorneys.ts';
+import { reachOf } from '../reading/context.ts';
+import { actsImplying, impliedActsOf } from '../reading/implied-acts.ts';
+import { headsOf } from '../reading/inference/approvals.ts';
 import {
   isCoveredBy,
   isListWithin,
@@ -13,10 +13,10 @@ import {
   minOf,
   overlaps,
   type Stated,
-} from '../model/reading/wording.ts';
-import type { Company } from '../model/schema.ts';
-import { datesOf, hullOf, intersection, type Span, spanOf } from '../model/terms.ts';
-import { confirmationOf } from '../model/warning.ts';
+} from '../reading/wording.ts';
+import type { Company } from '../schema.ts';
+import { datesOf, hullOf, intersection, type Span, spanOf } from '../terms.ts';
+import { confirmationOf } from '../warning.ts';
 import { type ActsWait, type Doubt, type Examined, positionOf, refOf, wordingOf } from './doubt.ts';
 import { implies, meetsToo, ofOfficers } from './implied-signers.ts';
 import { sentences } from './sentences.ts';

@@ -1,8 +1,8 @@
-import { orConfirm } from '../../shared/wording/doubts.ts';
-import { dayWords } from '../../shared/wording/formats.ts';
-import { and, reais } from '../../shared/wording/mandates.ts';
-import type { DoubtCode } from '../model/finding-classes.ts';
-import { withBuiltIn } from '../model/reference-data.ts';
+import { orConfirm } from '../../../shared/wording/doubts.ts';
+import { dayWords } from '../../../shared/wording/formats.ts';
+import { and, reais } from '../../../shared/wording/mandates.ts';
+import type { DoubtCode } from '../finding-classes.ts';
+import { withBuiltIn } from '../reference-data.ts';
 
 /** The one sentence of each doubt: what is doubtful, and the edit that settles it. */
 

@@ -1,11 +1,11 @@
-import type { Membership, Reservation } from '../../../quorum/contract.ts';
-import type { Compiled } from '../../model/compile.ts';
-import { chainOf } from '../../model/instruments.ts';
-import { delegationOf, sourceGrantOf } from '../../model/members.ts';
-import { grantedAt } from '../../model/reading/grantors.ts';
-import { actsImplying } from '../../model/reading/implied-acts.ts';
-import { type Company, documentOf, type Representative } from '../../model/schema.ts';
-import { endingBy, spanOf } from '../../model/terms.ts';
+import type { Membership, Reservation } from '../../../../quorum/contract.ts';
+import type { Compiled } from '../../compile.ts';
+import { chainOf } from '../../instruments.ts';
+import { delegationOf, sourceGrantOf } from '../../members.ts';
+import { grantedAt } from '../../reading/grantors.ts';
+import { actsImplying } from '../../reading/implied-acts.ts';
+import { type Company, documentOf, type Representative } from '../../schema.ts';
+import { endingBy, spanOf } from '../../terms.ts';
 import type { HoldersWait } from '../doubt.ts';
 import type { WaitContext } from './additions.ts';
 

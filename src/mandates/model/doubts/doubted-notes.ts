@@ -1,4 +1,4 @@
-import type { NoteCode } from '../model/finding-classes.ts';
+import type { NoteCode } from '../finding-classes.ts';
 
 /** The notes that would only repeat a doubt about the same entry. */
 const repeating: readonly string[] = [

@@ -1,10 +1,10 @@
-import type { Fact, Restriction, Rule } from '../../../quorum/contract.ts';
-import type { Compiled } from '../../model/compile.ts';
-import { paperIdOf } from '../../model/papers/attorneys.ts';
-import { reachOf, targetsOf, type Way } from '../../model/reading/context.ts';
-import { ownDebt } from '../../model/reading/implied-acts.ts';
-import { overlaps } from '../../model/reading/wording.ts';
-import { isEmpty, spanOf } from '../../model/terms.ts';
+import type { Fact, Restriction, Rule } from '../../../../quorum/contract.ts';
+import type { Compiled } from '../../compile.ts';
+import { paperIdOf } from '../../papers/attorneys.ts';
+import { reachOf, targetsOf, type Way } from '../../reading/context.ts';
+import { ownDebt } from '../../reading/implied-acts.ts';
+import { overlaps } from '../../reading/wording.ts';
+import { isEmpty, spanOf } from '../../terms.ts';
 import { type ActsWait, type ClauseRef, clauseAt, type ProductWait } from '../doubt.ts';
 import { rulesOf, type WaitContext, withAdded } from './additions.ts';
 

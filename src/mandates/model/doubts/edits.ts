@@ -1,11 +1,11 @@
-import { dayInBrazil } from '../../shared/brazil-time.ts';
-import { isPartner, roleId } from '../../shared/wording/roles.ts';
-import { chainOf, replacedAfter, startOf, termOf } from '../model/instruments.ts';
-import { capitalAt, periodsOf } from '../model/partners/capital.ts';
-import { shareholdingsOf } from '../model/partners/shareholdings.ts';
-import { type Company, documentOf, type Instrument, type Representative } from '../model/schema.ts';
-import type { Span } from '../model/terms.ts';
-import { confirmationOf } from '../model/warning.ts';
+import { dayInBrazil } from '../../../shared/brazil-time.ts';
+import { isPartner, roleId } from '../../../shared/wording/roles.ts';
+import { chainOf, replacedAfter, startOf, termOf } from '../instruments.ts';
+import { capitalAt, periodsOf } from '../partners/capital.ts';
+import { shareholdingsOf } from '../partners/shareholdings.ts';
+import { type Company, documentOf, type Instrument, type Representative } from '../schema.ts';
+import type { Span } from '../terms.ts';
+import { confirmationOf } from '../warning.ts';
 
 /**
  * The edits that make a record doubtful, although its current version alone looks right. They are found in the stored

@@ -1,6 +1,6 @@
-import type { Reach } from '../../quorum/quorum.ts';
-import { coversAct, isListWithin, maxOf, minOf, overlaps } from '../model/reading/wording.ts';
-import { datesOf, isEmpty, type Span, spanOf } from '../model/terms.ts';
+import type { Reach } from '../../../quorum/quorum.ts';
+import { coversAct, isListWithin, maxOf, minOf, overlaps } from '../reading/wording.ts';
+import { datesOf, isEmpty, type Span, spanOf } from '../terms.ts';
 import { type Clause, isPastPart, type Source } from './clauses.ts';
 
 /** The orders that a rule covers, followed by those that it does not. */

@@ -1,13 +1,12 @@
-import type { Alternative } from '../../quorum/contract.ts';
-import type { Reach } from '../../quorum/quorum.ts';
-import { dayInBrazil } from '../../shared/brazil-time.ts';
-import type { Compiled } from '../model/compile.ts';
-import { reaisOf } from '../model/fields.ts';
-import type { ImpliedAct } from '../model/reading/implied-acts.ts';
-import { maxOf, minOf, needsOf, type Stated, signersOfRule } from '../model/reading/wording.ts';
-import { alternativesOf, type Company, type MandateRule, type Signers } from '../model/schema.ts';
-import { spanOf } from '../model/terms.ts';
-import { lastDayOf } from '../view/ends.ts';
+import type { Alternative } from '../../../quorum/contract.ts';
+import type { Reach } from '../../../quorum/quorum.ts';
+import { dayInBrazil } from '../../../shared/brazil-time.ts';
+import type { Compiled } from '../compile.ts';
+import { reaisOf } from '../fields.ts';
+import type { ImpliedAct } from '../reading/implied-acts.ts';
+import { maxOf, minOf, needsOf, type Stated, signersOfRule } from '../reading/wording.ts';
+import { alternativesOf, type Company, type MandateRule, type Signers } from '../schema.ts';
+import { lastDayOf, spanOf } from '../terms.ts';
 
 /** A `signers` rule for one of its powers, or one part of a template. `signers` lacks the facts that all of them need. */
 export type Clause = Stated & { signers: Signers[]; needs: string[] };

@@ -1,8 +1,8 @@
-import { editDistance } from '../../shared/edit-distance.ts';
-import { termOf } from '../model/instruments.ts';
-import { validityOf } from '../model/members.ts';
-import { spanOf } from '../model/terms.ts';
-import { confirmationOf } from '../model/warning.ts';
+import { editDistance } from '../../../shared/edit-distance.ts';
+import { termOf } from '../instruments.ts';
+import { validityOf } from '../members.ts';
+import { spanOf } from '../terms.ts';
+import { confirmationOf } from '../warning.ts';
 import { type Doubt, type Examined, entryKey, wordingOf } from './doubt.ts';
 import { aboutEntry } from './holder-doubts.ts';
 import { sentences } from './sentences.ts';
