@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { Admin, Consumer, MessagesStreamModes, Producer, stringSerializers } from '@platformatic/kafka';
-import { definePipeline } from '../src/pipelines/definition/define.ts';
+import { definePipeline } from '../src/pipelines/define.ts';
 import { consumeStream } from '../src/pipelines/streams/consume-stream.ts';
 import { openKafkaTopic } from '../src/pipelines/streams/kafka-source.ts';
 import { startEmbeddedPostgres } from '../src/platform/postgres/embedded.ts';

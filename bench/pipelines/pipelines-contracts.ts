@@ -1,8 +1,8 @@
 import { hash } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { definePipeline } from '../../src/pipelines/define.ts';
 import type { Pipeline } from '../../src/pipelines/definition/declaration.ts';
-import { definePipeline } from '../../src/pipelines/definition/define.ts';
 
 /**
  * A table of loan contracts. The first load, on the date `start`, has `rows` contracts, and each later day

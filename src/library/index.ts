@@ -9,6 +9,7 @@ export { defineFeatures, type Features } from '../models/definition/features.ts'
 export { pgCursorSource } from '../pipelines/cdc/pg-cursor.ts';
 export { pgLogicalSource } from '../pipelines/cdc/pg-logical.ts';
 export { databaseSource } from '../pipelines/database/database-source.ts';
+export { definePipeline, defineSqlModel, type PipelineKit, secret } from '../pipelines/define.ts';
 export { csvFile } from '../pipelines/definition/csv-file.ts';
 export type {
   Check,
@@ -25,7 +26,6 @@ export type {
   SourcePage,
   StreamSource,
 } from '../pipelines/definition/declaration.ts';
-export { definePipeline, defineSqlModel, type PipelineKit, secret } from '../pipelines/definition/define.ts';
 export type {
   GoldInput,
   HttpSourceInput,

@@ -8,8 +8,8 @@ import {
   type ScriptedApi,
   scriptedApi,
 } from '../../test/services/servers/scripted-api.ts';
+import { secret } from './define.ts';
 import type { Pipeline } from './definition/declaration.ts';
-import { secret } from './definition/define.ts';
 
 let api: ScriptedApi;
 beforeAll(async () => {

@@ -6,7 +6,7 @@ import { testDatabase } from '../../test/services/servers/postgres.ts';
 import { skip } from '../platform/ledger/ledger.ts';
 import { findHoles } from '../platform/ledger/queries.ts';
 import { transaction } from '../platform/postgres/pool.ts';
-import { definePipeline } from './definition/define.ts';
+import { definePipeline } from './define.ts';
 import { pipelineStatus } from './monitoring/status.ts';
 import { rollbackPipeline } from './rollback.ts';
 

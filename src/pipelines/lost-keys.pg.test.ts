@@ -7,8 +7,8 @@ import {
   pipelineFixture,
 } from '../../test/services/builders/pipelines.ts';
 import { type TestDatabase, testDatabase } from '../../test/services/servers/postgres.ts';
+import { definePipeline } from './define.ts';
 import type { Cadence } from './definition/declaration.ts';
-import { definePipeline } from './definition/define.ts';
 import { backfillWindows } from './due-windows.ts';
 import { rollbackPipeline } from './rollback.ts';
 import type { RunOptions } from './run.ts';

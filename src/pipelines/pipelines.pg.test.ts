@@ -7,7 +7,7 @@ import {
 } from '../../test/services/builders/pipelines.ts';
 import { type TestDatabase, testDatabase } from '../../test/services/servers/postgres.ts';
 import { findHoles, listIntervals } from '../platform/ledger/queries.ts';
-import { definePipeline } from './definition/define.ts';
+import { definePipeline } from './define.ts';
 
 const quotes: Record<string, string> = {
   '2024-01-02': '0.017089',

@@ -1,7 +1,7 @@
 export { captureIndex } from './capture/erased-captures.ts';
+export { definePipeline, pipelineKit, secret } from './define.ts';
 export { goldHash, goldQueryHash } from './definition/code-hash.ts';
 export type { Pipeline, PipelineDeclaration } from './definition/declaration.ts';
-export { definePipeline, pipelineKit, secret } from './definition/define.ts';
 export { missingAddressOf, missingRealAddress } from './definition/sandbox-sources.ts';
 export { openCommandDeps } from './dependencies.ts';
 export {

@@ -9,8 +9,8 @@ import {
 import { type TestDatabase, testDatabase } from '../../test/services/servers/postgres.ts';
 import { loadTable } from '../lake/iceberg/tables.ts';
 import { readOnlyStore } from '../platform/store/store.ts';
+import { definePipeline } from './define.ts';
 import type { Pipeline } from './definition/declaration.ts';
-import { definePipeline } from './definition/define.ts';
 import { ContractError } from './errors.ts';
 import { planPipeline } from './plan.ts';
 import type { PipelineDeps } from './types.ts';

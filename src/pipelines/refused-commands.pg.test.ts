@@ -8,8 +8,8 @@ import { type TestDatabase, testDatabase } from '../../test/services/servers/pos
 import type { Jobs } from '../platform/jobs/jobs.ts';
 import { listRuns } from '../platform/jobs/runs.ts';
 import { openPoll } from '../platform/jobs/work.ts';
+import { definePipeline } from './define.ts';
 import type { Pipeline } from './definition/declaration.ts';
-import { definePipeline } from './definition/define.ts';
 import { pipelineRun } from './jobs.ts';
 import { loadPipelines, pipelineNamed } from './registry.ts';
 

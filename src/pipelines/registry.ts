@@ -10,8 +10,8 @@ import { registeredFiles } from '../platform/cli/registered-files.ts';
 import { ExpectedError } from '../platform/errors.ts';
 import { withoutDrafts } from '../platform/jobs/runs.ts';
 import type { Db } from '../platform/postgres/pool.ts';
+import { pipelineKit } from './define.ts';
 import type { Pipeline } from './definition/declaration.ts';
-import { pipelineKit } from './definition/define.ts';
 import { pipelineKind } from './runs.ts';
 
 export type Listed = {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { pipelineKit } from './definition/define.ts';
+import { pipelineKit } from './define.ts';
 import type { PipelineInput } from './definition/input.ts';
 import { requestHash } from './definition/request-hash.ts';
 import { loadPipelines } from './registry.ts';

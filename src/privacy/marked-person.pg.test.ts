@@ -26,7 +26,7 @@ import { register as consolidate } from '../consolidate/cli.ts';
 import { register as access } from '../entry/commands/access.ts';
 import { loadTable } from '../lake/lake.ts';
 import { register as load } from '../load/cli.ts';
-import { definePipeline } from '../pipelines/definition/define.ts';
+import { definePipeline } from '../pipelines/define.ts';
 import { openJournal } from '../platform/journal/journal.ts';
 
 const [zuleica, zenaide] = ['93000011161', '93000233300'];

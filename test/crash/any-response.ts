@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect } from 'vitest';
+import { definePipeline } from '../../src/pipelines/define.ts';
 import type { Pipeline } from '../../src/pipelines/definition/declaration.ts';
-import { definePipeline } from '../../src/pipelines/definition/define.ts';
 import { dayMs } from '../../src/pipelines/definition/windows.ts';
 import type { WindowOutcome } from '../../src/pipelines/load-window.ts';
 import { type PipelineFixture, pipelineFixture, rawResponse } from '../services/builders/pipelines.ts';

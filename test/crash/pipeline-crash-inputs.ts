@@ -1,4 +1,4 @@
-import { definePipeline } from '../../src/pipelines/definition/define.ts';
+import { definePipeline } from '../../src/pipelines/define.ts';
 import { jsonResponse, type TestApi } from '../services/builders/pipelines.ts';
 
 /**

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
+import { definePipeline } from '../../src/pipelines/define.ts';
 import type { Pipeline } from '../../src/pipelines/definition/declaration.ts';
-import { definePipeline } from '../../src/pipelines/definition/define.ts';
 import { dayMs, hourMs } from '../../src/pipelines/definition/windows.ts';
 import type { DueWindow } from '../../src/pipelines/due-windows.ts';
 import { jsonResponse, type TestApi } from '../services/builders/pipelines.ts';

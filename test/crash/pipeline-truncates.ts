@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect } from 'vitest';
+import { definePipeline } from '../../src/pipelines/define.ts';
 import type { Pipeline } from '../../src/pipelines/definition/declaration.ts';
-import { definePipeline } from '../../src/pipelines/definition/define.ts';
 import { jsonResponse, pipelineFixture } from '../services/builders/pipelines.ts';
 import { testDatabase } from '../services/servers/postgres.ts';
 

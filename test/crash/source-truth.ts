@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect } from 'vitest';
+import { definePipeline } from '../../src/pipelines/define.ts';
 import type { Pagination } from '../../src/pipelines/definition/declaration.ts';
-import { definePipeline } from '../../src/pipelines/definition/define.ts';
 import { backfillWindows } from '../../src/pipelines/due-windows.ts';
 import { jsonResponse, type PipelineFixture, type TestApi } from '../services/builders/pipelines.ts';
 

@@ -13,7 +13,7 @@ import { duckType, icebergType } from '../../src/lake/iceberg/schema/duckdb-type
 import { readPolicies } from '../../src/lake/policies/policies.ts';
 import type { PeopleDeps } from '../../src/models/training/people.ts';
 import type { TrainDeps } from '../../src/models/training/train-deps.ts';
-import { pipelineKit } from '../../src/pipelines/definition/define.ts';
+import { pipelineKit } from '../../src/pipelines/define.ts';
 import { allRows, type DuckSession, openDuckDb, quoteText } from '../../src/platform/duckdb/session.ts';
 import type { Db } from '../../src/platform/postgres/pool.ts';
 import { type TestLake, testLake } from '../services/builders/lake.ts';

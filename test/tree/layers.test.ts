@@ -31,9 +31,7 @@ const mandates = [
 ];
 
 const pipelines = [
-  // `definition/define.ts` imports `database` and `cdc`, so it is listed after them, apart from its own folder. The
-  // file cannot move to another folder, because its path is public.
-  ...['errors.ts', 'fault-injection.ts', 'definition', 'database', 'cdc', 'definition/define.ts', 'sources'],
+  ...['errors.ts', 'fault-injection.ts', 'definition', 'database', 'cdc', 'define.ts', 'sources'],
   ...['extract', 'sample', 'types.ts', 'table-files.ts', 'session.ts', 'runs.ts', 'registry.ts'],
   ...['streams', 'sql-lineage', 'schema', 'capture', 'quality', 'gold', 'transform', 'compare'],
   ...['due-windows.ts', 'due-checks.ts', 'missing-windows.ts', 'lost-keys.ts', 'outdated'],
@@ -69,8 +67,7 @@ const productFiles = (await readTree(['src'])).filter((file) => isTypeScript(fil
 /** Files directly in `root` that are not listed, such as routes and jobs, form the top layer. Every folder must be listed. */
 const layerViolations = (files: readonly SourceFile[], root: string, layers: readonly string[]): string[] => {
   const rankOf = (path: string): number => {
-    const file = path.slice(root.length);
-    const [name = ''] = layers.includes(file) ? [file] : file.split('/');
+    const [name = ''] = path.slice(root.length).split('/');
     if (layers.includes(name)) return layers.indexOf(name);
     if (name.endsWith('.ts')) return layers.length;
     throw new Error(`${root}${name} is in no layer`);

@@ -51,11 +51,8 @@ it("the architecture's diagram has only real imports, and implies all of them", 
 });
 
 it('no subfolder is in an import cycle, counting types', () => {
-  // This file's path is public, so it cannot move to the layer that its imports belong to.
-  const released = 'src/pipelines/definition/define.ts';
-  const unitOf = (path: string): string => (path === released ? path : path.split('/').slice(0, 3).join('/'));
+  const unitOf = (path: string): string => path.split('/').slice(0, 3).join('/');
   const betweenUnits = imports
-    .filter(({ from }) => from !== released)
     .map((each) => ({ ...each, from: unitOf(each.from), to: unitOf(each.to) }))
     .filter(({ from, to }) => from !== to);
 

@@ -6,7 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type LakeFixture, openLakeFixture } from '../../../test/services/builders/lake-fixture.ts';
 import { jsonResponse, pipelineFixture } from '../../../test/services/builders/pipelines.ts';
 import { load } from '../../load/load.ts';
-import { definePipeline } from '../../pipelines/definition/define.ts';
+import { definePipeline } from '../../pipelines/define.ts';
 import { commit } from '../commit.ts';
 import { openDuckDbEngine } from '../engines/duckdb.ts';
 import { type FileCache, openFileCache } from '../file-cache.ts';

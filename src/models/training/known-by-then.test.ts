@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import applications from '../../../examples/models/pipelines/propostas-credito.ts';
 import { fillSilver } from '../../../test/models/credit-lake.ts';
-import { pipelineKit } from '../../pipelines/definition/define.ts';
+import { pipelineKit } from '../../pipelines/define.ts';
 import { allRows, type DuckSession, openDuckDb } from '../../platform/duckdb/session.ts';
 
 let session: DuckSession;

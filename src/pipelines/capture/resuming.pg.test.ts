@@ -6,8 +6,8 @@ import {
   pipelineFixture,
 } from '../../../test/services/builders/pipelines.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
+import { definePipeline } from '../define.ts';
 import type { HttpSource, Pipeline, Silver } from '../definition/declaration.ts';
-import { definePipeline } from '../definition/define.ts';
 import { rollbackPipeline } from '../rollback.ts';
 
 let database: TestDatabase;

@@ -9,7 +9,7 @@ import { type TestDatabase, testDatabase } from '../../../test/services/servers/
 import type { Log } from '../../platform/log.ts';
 import { openMetrics } from '../../platform/metrics.ts';
 import { showRun } from '../commands/run.ts';
-import { definePipeline } from '../definition/define.ts';
+import { definePipeline } from '../define.ts';
 import { slotsOf } from '../dropping.ts';
 import { alertOn } from '../monitoring/alerts.ts';
 import { watchPipelines } from '../monitoring/metrics.ts';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { definePipeline } from '../definition/define.ts';
+import { definePipeline } from '../define.ts';
 import type { LostKeys } from '../lost-keys.ts';
 import { showBackfill } from './backfill-text.ts';
 

@@ -8,7 +8,7 @@ import {
 } from '../../../test/services/builders/pipelines.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { listIntervals } from '../../platform/ledger/queries.ts';
-import { definePipeline } from '../definition/define.ts';
+import { definePipeline } from '../define.ts';
 import type { Failpoint } from '../fault-injection.ts';
 import { planPipeline } from '../plan.ts';
 import { showRun } from './run.ts';

@@ -14,8 +14,8 @@ import { type TestDatabase, testDatabase } from '../../../test/services/servers/
 import { pgCursorSource } from '../cdc/pg-cursor.ts';
 import { pgLogicalSource } from '../cdc/pg-logical.ts';
 import { databaseSource } from '../database/database-source.ts';
+import { definePipeline } from '../define.ts';
 import type { Pipeline, Silver } from '../definition/declaration.ts';
-import { definePipeline } from '../definition/define.ts';
 import { dueWindows } from '../due-windows.ts';
 import type { RunOptions } from '../run.ts';
 import { withSession } from '../session.ts';

@@ -6,9 +6,9 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { workbookOf } from '../../../test/files/workbook.ts';
 import { type PipelineFixture, pipelineFixture } from '../../../test/services/builders/pipelines.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
+import { definePipeline } from '../define.ts';
 import { type CsvFileOptions, csvFile } from './csv-file.ts';
 import type { Silver } from './declaration.ts';
-import { definePipeline } from './define.ts';
 
 let database: TestDatabase;
 let world: PipelineFixture;

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { afterAll, expect, it } from 'vitest';
 import { jsonResponse, pipelineFixture } from '../../../test/services/builders/pipelines.ts';
 import { testDatabase } from '../../../test/services/servers/postgres.ts';
-import { definePipeline } from './define.ts';
+import { definePipeline } from '../define.ts';
 import { fillTemplate } from './url-template.ts';
 
 const hourMs = 3_600_000;

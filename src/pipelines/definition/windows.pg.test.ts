@@ -15,13 +15,13 @@ import { acquireLease, LeaseHeldError } from '../../platform/ledger/leases.ts';
 import * as ledger from '../../platform/ledger/ledger.ts';
 import { findHoles, listIntervals } from '../../platform/ledger/queries.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
+import { definePipeline } from '../define.ts';
 import { duePipelines } from '../due-runs.ts';
 import { backfillWindows } from '../due-windows.ts';
 import { planPipeline } from '../plan.ts';
 import { rollbackPipeline } from '../rollback.ts';
 import { lastTime } from './cron.ts';
 import type { Cadence, Pipeline } from './declaration.ts';
-import { definePipeline } from './define.ts';
 
 let database: TestDatabase;
 let fixture: PipelineFixture;

@@ -10,8 +10,8 @@ import {
 } from '../../../test/services/builders/pipelines.ts';
 import { isCrashSuite } from '../../../test/services/runner/times.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
+import { definePipeline } from '../define.ts';
 import type { HttpSource, Pipeline, PipelineDeclaration } from '../definition/declaration.ts';
-import { definePipeline } from '../definition/define.ts';
 import type { HttpResponse } from './http.ts';
 
 let database: TestDatabase;

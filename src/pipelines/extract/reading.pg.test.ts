@@ -13,8 +13,8 @@ import { loadTable } from '../../lake/iceberg/tables.ts';
 import { compactTable } from '../../lake/maintenance/compact.ts';
 import { autoCompactionProperty } from '../../lake/maintenance/maintain.ts';
 import { openDuckDb } from '../../platform/duckdb/session.ts';
+import { definePipeline, secret } from '../define.ts';
 import type { HttpSource, PipelineDeclaration } from '../definition/declaration.ts';
-import { definePipeline, secret } from '../definition/define.ts';
 import { backfillWindows } from '../due-windows.ts';
 
 let database: TestDatabase;

@@ -9,8 +9,8 @@ import {
   scriptedApi,
 } from '../../../test/services/servers/scripted-api.ts';
 import { register } from '../cli.ts';
+import { definePipeline } from '../define.ts';
 import type { Pipeline } from '../definition/declaration.ts';
-import { definePipeline } from '../definition/define.ts';
 import type { HttpSourceInput } from '../definition/input.ts';
 import { pipelineStatus } from '../monitoring/status.ts';
 import { loadPipelines, pipelineNamed } from '../registry.ts';

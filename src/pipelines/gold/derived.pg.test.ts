@@ -8,8 +8,8 @@ import { loadCommands } from '../../lake/cli.ts';
 import { commit, currentSchema, loadTable } from '../../lake/lake.ts';
 import { expireSnapshots } from '../../lake/maintenance/expire.ts';
 import { maintainTables } from '../../lake/maintenance/maintain.ts';
+import { definePipeline } from '../define.ts';
 import type { Gold, Pipeline, Silver } from '../definition/declaration.ts';
-import { definePipeline } from '../definition/define.ts';
 import { planPipeline } from '../plan.ts';
 import { rollbackPipeline } from '../rollback.ts';
 

@@ -21,7 +21,7 @@ import {
 import { reviewPolicies } from '../../lake/policy-review.ts';
 import { parseConfig } from '../../platform/config.ts';
 import { openDuckDb } from '../../platform/duckdb/session.ts';
-import { definePipeline } from '../definition/define.ts';
+import { definePipeline } from '../define.ts';
 import { dueGold } from '../due-runs.ts';
 import { completeEarlierTables } from '../earlier-tables.ts';
 

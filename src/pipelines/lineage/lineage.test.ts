@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { other, series } from '../../../test/services/builders/lineage-pipelines.ts';
 import { type DuckSession, openDuckDb } from '../../platform/duckdb/session.ts';
-import { definePipeline } from '../definition/define.ts';
+import { definePipeline } from '../define.ts';
 import { lineageText } from './lineage-text.ts';
 import { type Dataset, lineageOf, pipelineLineage } from './pipeline-lineage.ts';
 

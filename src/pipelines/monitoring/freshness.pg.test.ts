@@ -9,7 +9,7 @@ import {
 import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import type { Log } from '../../platform/log.ts';
 import { openMetrics } from '../../platform/metrics.ts';
-import { definePipeline } from '../definition/define.ts';
+import { definePipeline } from '../define.ts';
 import { alertOn } from './alerts.ts';
 import { tableAges } from './freshness.ts';
 import { watchPipelines } from './metrics.ts';

@@ -6,9 +6,9 @@ import { jsonResponse, pipelineFixture } from '../../../test/services/builders/p
 import { testDatabase } from '../../../test/services/servers/postgres.ts';
 import { currentSchema, loadTable } from '../../lake/lake.ts';
 import { databaseSource } from '../database/database-source.ts';
+import { definePipeline, secret } from '../define.ts';
 import { csvFile } from '../definition/csv-file.ts';
 import type { Pipeline } from '../definition/declaration.ts';
-import { definePipeline, secret } from '../definition/define.ts';
 import type { HttpSourceInput, PipelineInput } from '../definition/input.ts';
 import { failingChecks, hasNewChecks } from '../quality/outcomes.ts';
 import { rollbackPipeline } from '../rollback.ts';

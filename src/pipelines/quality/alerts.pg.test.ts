@@ -3,8 +3,8 @@ import { Registry } from 'prom-client';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { json, type ScriptedApi, scriptedApi } from '../../../test/services/servers/scripted-api.ts';
 import { silentLog } from '../../platform/log.ts';
+import { definePipeline } from '../define.ts';
 import type { Pipeline } from '../definition/declaration.ts';
-import { definePipeline } from '../definition/define.ts';
 import { watchPipelines } from '../monitoring/metrics.ts';
 import { needsAttention, pipelineStatus } from '../monitoring/status.ts';
 

@@ -2,8 +2,8 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
+import { definePipeline } from '../define.ts';
 import type { Pipeline } from '../definition/declaration.ts';
-import { definePipeline } from '../definition/define.ts';
 import { definitionFor, readSample } from './propose.ts';
 
 const folder = await mkdtemp(join(tmpdir(), 'lastro-sample-'));

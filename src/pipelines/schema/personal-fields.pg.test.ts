@@ -7,8 +7,8 @@ import {
 } from '../../../test/services/builders/pipelines.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { loadTable, type Personal, policyOfTable, readPolicies, setProperties } from '../../lake/lake.ts';
+import { definePipeline } from '../define.ts';
 import type { Pipeline } from '../definition/declaration.ts';
-import { definePipeline } from '../definition/define.ts';
 import { claimSilver } from './silver-tables.ts';
 
 let database: TestDatabase;

@@ -1,4 +1,4 @@
-import { definePipeline } from '../definition/define.ts';
+import { definePipeline } from '../define.ts';
 
 /**
  * Banco Central do Brasil, PTAX: the dollar's closing rates, by OData.

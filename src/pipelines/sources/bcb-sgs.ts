@@ -1,4 +1,4 @@
-import { definePipeline } from '../definition/define.ts';
+import { definePipeline } from '../define.ts';
 
 /** A SQL condition that a monthly row and the eleven before it are consecutive calendar months. */
 const hasTwelveMonths = (column: string): string => {

@@ -1,4 +1,4 @@
-import { definePipeline } from '../definition/define.ts';
+import { definePipeline } from '../define.ts';
 
 /**
  * BrasilAPI: Banco Central's full list of participating institutions. Some have no bank code. The ISPB has

@@ -1,4 +1,4 @@
-import { definePipeline } from '../definition/define.ts';
+import { definePipeline } from '../define.ts';
 
 const years = Array.from({ length: 16 }, (_, n) => String(2020 + n));
 

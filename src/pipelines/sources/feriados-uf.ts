@@ -1,5 +1,5 @@
+import { definePipeline } from '../define.ts';
 import { csvFile } from '../definition/csv-file.ts';
-import { definePipeline } from '../definition/define.ts';
 
 const states = 'AC AL AM AP BA CE DF ES GO MA MG MS MT PA PB PE PI PR RJ RN RO RR RS SC SE SP TO'.split(' ');
 

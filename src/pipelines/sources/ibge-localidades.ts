@@ -1,4 +1,4 @@
-import { definePipeline } from '../definition/define.ts';
+import { definePipeline } from '../define.ts';
 
 /**
  * IBGE: the full list of municipalities with their states. It has no dates, so changes are found by comparing

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type PipelineFixture, pipelineFixture } from '../../../test/services/builders/pipelines.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
-import { definePipeline } from '../definition/define.ts';
+import { definePipeline } from '../define.ts';
 import { consumeStream } from './consume-stream.ts';
 import type { EventSource } from './event-source.ts';
 

@@ -9,8 +9,8 @@ import {
 import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { showRun } from '../commands/run.ts';
 import { judgeRun } from '../commands/run-result.ts';
+import { definePipeline } from '../define.ts';
 import type { Check, Pipeline } from '../definition/declaration.ts';
-import { definePipeline } from '../definition/define.ts';
 
 let database: TestDatabase;
 let fixture: PipelineFixture;

@@ -15,8 +15,8 @@ import {
 } from '../../lake/lake.ts';
 import { describeTable } from '../../lake/table-description.ts';
 import { openDuckDb } from '../../platform/duckdb/session.ts';
+import { definePipeline } from '../define.ts';
 import type { PipelineDeclaration } from '../definition/declaration.ts';
-import { definePipeline } from '../definition/define.ts';
 import { rollbackPipeline } from '../rollback.ts';
 
 let database: TestDatabase;

@@ -8,9 +8,9 @@ import { times } from '../../../test/services/runner/times.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { loadTable, planFiles } from '../../lake/lake.ts';
 import { load } from '../../load/load.ts';
+import { definePipeline } from '../define.ts';
 import { csvFile } from '../definition/csv-file.ts';
 import type { PipelineDeclaration, Silver } from '../definition/declaration.ts';
-import { definePipeline } from '../definition/define.ts';
 
 let database: TestDatabase;
 let fixture: PipelineFixture;

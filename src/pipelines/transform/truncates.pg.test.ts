@@ -1,7 +1,7 @@
 // @module-tag slow
 import { describe, expect, it } from 'vitest';
 import { newTruncated, truncatesAgree } from '../../../test/crash/pipeline-truncates.ts';
-import { definePipeline } from '../definition/define.ts';
+import { definePipeline } from '../define.ts';
 
 describe('truncate records', () => {
   // Tests one randomly generated change log; input-order.crash.test.ts tests 40.

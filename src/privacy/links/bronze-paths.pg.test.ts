@@ -4,8 +4,8 @@ import { expect, it, onTestFinished } from 'vitest';
 import { openReturnsSite } from '../../../test/erasure/returns-site.ts';
 import { jsonResponse, pipelineFixture } from '../../../test/services/builders/pipelines.ts';
 import { openConfiguredLake } from '../../lake/lake.ts';
+import { definePipeline } from '../../pipelines/define.ts';
 import type { Pipeline } from '../../pipelines/definition/declaration.ts';
-import { definePipeline } from '../../pipelines/definition/define.ts';
 import { parseConfig } from '../../platform/config.ts';
 
 const [zilda, regina, stranger] = ['82640193740', '61520487371', '52998224725'];

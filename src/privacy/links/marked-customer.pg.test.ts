@@ -6,7 +6,7 @@ import { jsonResponse, pipelineFixture } from '../../../test/services/builders/p
 import { openBiDatabase } from '../../../test/services/servers/bi-database.ts';
 import { testDatabase } from '../../../test/services/servers/postgres.ts';
 import { openConfiguredLake } from '../../lake/lake.ts';
-import { definePipeline } from '../../pipelines/definition/define.ts';
+import { definePipeline } from '../../pipelines/define.ts';
 import { parseConfig } from '../../platform/config.ts';
 import { answerDocument } from '../access/document.ts';
 

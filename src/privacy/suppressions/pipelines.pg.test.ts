@@ -13,8 +13,8 @@ import { type ConfiguredLake, formatTableName, listTables, openConfiguredLake } 
 import { pgLogicalSource } from '../../pipelines/cdc/pg-logical.ts';
 import { compareWithSource } from '../../pipelines/compare/compare.ts';
 import { databaseSource } from '../../pipelines/database/database-source.ts';
+import { definePipeline } from '../../pipelines/define.ts';
 import type { Pipeline } from '../../pipelines/definition/declaration.ts';
-import { definePipeline } from '../../pipelines/definition/define.ts';
 import { dueWindows } from '../../pipelines/due-windows.ts';
 import { rollbackPipeline } from '../../pipelines/rollback.ts';
 import type { RunOptions } from '../../pipelines/run.ts';

@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
+import { definePipeline } from '../../../src/pipelines/define.ts';
 import type { Pipeline, PipelineDeclaration } from '../../../src/pipelines/definition/declaration.ts';
-import { definePipeline } from '../../../src/pipelines/definition/define.ts';
 import type { PipelineRun } from '../../../src/pipelines/run.ts';
 import type { PipelineDeps } from '../../../src/pipelines/types.ts';
 import type { PipelineFixture } from './pipelines.ts';

@@ -1,4 +1,4 @@
-import { definePipeline } from '../../../src/pipelines/definition/define.ts';
+import { definePipeline } from '../../../src/pipelines/define.ts';
 
 /**
  * A pipeline with a source parameter (`slices`), SQL for its silver table, and two gold tables, the second

@@ -1,7 +1,7 @@
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { definePipeline } from '../../../src/pipelines/define.ts';
 import type { Pipeline, Silver } from '../../../src/pipelines/definition/declaration.ts';
-import { definePipeline } from '../../../src/pipelines/definition/define.ts';
 import type { HttpSourceInput } from '../../../src/pipelines/definition/input.ts';
 import { openTransport } from '../../../src/pipelines/extract/http.ts';
 import { listIntervals } from '../../../src/platform/ledger/queries.ts';

@@ -7,8 +7,8 @@ import { type LakeFixture, openLakeFixture } from '../../../../test/services/bui
 import { type PipelineFixture, pipelineFixture } from '../../../../test/services/builders/pipelines.ts';
 import { load } from '../../../load/load.ts';
 import type { LoadRequest } from '../../../load/request.ts';
+import { definePipeline } from '../../../pipelines/define.ts';
 import type { Pipeline } from '../../../pipelines/definition/declaration.ts';
-import { definePipeline } from '../../../pipelines/definition/define.ts';
 import { captureIndex } from '../../../pipelines/pipelines.ts';
 import { saveResult } from '../../commands/results/save.ts';
 import { guardTables, type PersonalRead } from '../../policies/guard-tables.ts';

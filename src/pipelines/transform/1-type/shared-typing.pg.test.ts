@@ -2,8 +2,8 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type PipelineFixture, pipelineFixture } from '../../../../test/services/builders/pipelines.ts';
 import { type TestDatabase, testDatabase } from '../../../../test/services/servers/postgres.ts';
+import { definePipeline } from '../../define.ts';
 import type { Pipeline } from '../../definition/declaration.ts';
-import { definePipeline } from '../../definition/define.ts';
 import { withSession } from '../../session.ts';
 import { assistTyping } from './shared-typing.ts';
 

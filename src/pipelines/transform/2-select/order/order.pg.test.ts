@@ -7,8 +7,8 @@ import {
   pipelineFixture,
 } from '../../../../../test/services/builders/pipelines.ts';
 import { type TestDatabase, testDatabase } from '../../../../../test/services/servers/postgres.ts';
+import { definePipeline } from '../../../define.ts';
 import type { Pipeline, Silver } from '../../../definition/declaration.ts';
-import { definePipeline } from '../../../definition/define.ts';
 import { backfillWindows } from '../../../due-windows.ts';
 
 let database: TestDatabase;

@@ -1,10 +1,10 @@
 import { z } from 'zod';
-import { ExpectedError } from '../../platform/errors.ts';
-import { pgCursorSource } from '../cdc/pg-cursor.ts';
-import { pgLogicalSource } from '../cdc/pg-logical.ts';
-import { databaseSource } from '../database/database-source.ts';
-import { sourceFields, sourceSlice } from './column-rules.ts';
-import { csvFile } from './csv-file.ts';
+import { ExpectedError } from '../platform/errors.ts';
+import { pgCursorSource } from './cdc/pg-cursor.ts';
+import { pgLogicalSource } from './cdc/pg-logical.ts';
+import { databaseSource } from './database/database-source.ts';
+import { sourceFields, sourceSlice } from './definition/column-rules.ts';
+import { csvFile } from './definition/csv-file.ts';
 import {
   type Gold,
   type Pipeline,
@@ -12,11 +12,11 @@ import {
   reservedColumns,
   type Secret,
   type SilverColumn,
-} from './declaration.ts';
-import { goldErrors, shapeErrors } from './declaration-schema.ts';
-import { httpSourceErrors, requestSlices } from './http-faults.ts';
-import { type GoldInput, normalizeGold, normalizeInput, type PipelineShorthand } from './input.ts';
-import { readsFullLists, returnsChanges } from './windows.ts';
+} from './definition/declaration.ts';
+import { goldErrors, shapeErrors } from './definition/declaration-schema.ts';
+import { httpSourceErrors, requestSlices } from './definition/http-faults.ts';
+import { type GoldInput, normalizeGold, normalizeInput, type PipelineShorthand } from './definition/input.ts';
+import { readsFullLists, returnsChanges } from './definition/windows.ts';
 
 const columnShape = /^[a-z][a-z0-9_]*$/;
 
