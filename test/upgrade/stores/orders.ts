@@ -94,7 +94,10 @@ export const orders: Store<Kept> = {
 
       if (isCorrected(name, version)) {
         await until('the hold', async () => (await readOrder()).state === 'on_hold');
-        assert.deepEqual({ ...storedValuesOf(await readOrder()), parties: values.parties }, values, name);
+
+        // An order on hold shows the decision that holds it.
+        const held = storedValuesOf(await readOrder());
+        assert.deepEqual(held, { ...values, failureReason: 'person_unknown', parties: held.parties }, name);
       } else {
         assert.deepEqual(storedValuesOf(await readOrder()), values, name);
       }
