@@ -1,8 +1,9 @@
 import { expect, it } from 'vitest';
 import type { MandateChange } from '../../../src/client/openapi.ts';
+import { withActsConfirmed } from '../../../test/services/builders/confirmed.ts';
 import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
 import { paperFile } from '../sample-papers.ts';
-import { as, button, desk, inaccessible, page, showOnLaptop, verdict } from './fixture.ts';
+import { as, button, desk, go, inaccessible, page, showOnLaptop, verdict } from './fixture.ts';
 
 const cnpj = cnpjNumber(87);
 const name = 'Móveis Vale do Cedro Ltda';
@@ -63,7 +64,10 @@ const placeLoan = (contractId: string, amountCents: number) =>
 export const approvalTests = (): void => {
   it('shows an approver the change, its effect and the buttons on one screen', async () => {
     await as('Ana Moreira');
-    await as('Bruno Tavares', await propose(companyWith('10000.00', 'rual@cedro.example'), 'Cliente novo'));
+    await as(
+      'Bruno Tavares',
+      await propose(withActsConfirmed(companyWith('10000.00', 'rual@cedro.example')), 'Cliente novo'),
+    );
     await page.getByRole('heading', { level: 1, name: `Cadastro de ${name}` }).waitFor();
     expect(await page.locator('.notice').allTextContents()).toEqual([]);
     expect.soft(await inaccessible()).toEqual([]);
@@ -84,7 +88,11 @@ export const approvalTests = (): void => {
     const correction = { isCorrection: true, document: `sha256:${sha256}` };
     await as(
       'Bruno Tavares',
-      await propose(companyWith('100000.00', 'raul@cedro.example'), 'Limite digitado errado', correction),
+      await propose(
+        withActsConfirmed(companyWith('100000.00', 'raul@cedro.example')),
+        'Limite digitado errado',
+        correction,
+      ),
     );
     await page.getByText('Cada regra e a sua frase').waitFor();
     await page.getByRole('img', { name: 'contrato.pdf, página 1' }).waitFor();
@@ -106,5 +114,31 @@ export const approvalTests = (): void => {
     expect(bottom).toBeLessThanOrEqual(768);
     expect(await page.locator('.notice').or(page.getByText('2026/140')).allTextContents()).toEqual([]);
     expect(await inaccessible()).toEqual([]);
+  });
+
+  it("shows a doubt on the company's page, until an approver confirms it with a change", async () => {
+    const company = (email: string) => ({ ...companyWith('10000.00', email), cnpj: cnpjNumber(187) });
+    const doubt = /garantia/i;
+    const approveAndOpenCompany = async (): Promise<void> => {
+      await button('Aprovar alteração').click();
+      await page.getByText('Aprovada por Bruno Tavares').waitFor();
+      await go(`/empresas/${cnpjNumber(187)}`);
+      await page.getByRole('heading', { level: 1, name }).waitFor();
+    };
+
+    await as('Ana Moreira');
+    await as('Bruno Tavares', await propose(company('rual@cedro.example'), 'Cliente novo'));
+    await approveAndOpenCompany();
+    await page.locator('.notice').getByText(doubt).waitFor();
+    await showOnLaptop('portal-doubt');
+    expect.soft(await inaccessible()).toEqual([]);
+
+    await as('Ana Moreira');
+    await as('Bruno Tavares', await propose(company('raul@cedro.example'), 'E-mail corrigido'));
+    await page.getByRole('checkbox', { name: doubt }).check();
+    await showOnLaptop('portal-doubt-approval');
+    expect.soft(await inaccessible()).toEqual([]);
+    await approveAndOpenCompany();
+    expect(await page.locator('.notice').getByText(doubt).count()).toBe(0);
   });
 };

@@ -46,7 +46,7 @@ const enterArticles = async (): Promise<void> => {
     who: [{ administrador: '2' }],
     byAttorney: true,
   });
-  await page.getByRole('row', { name: /Acima de.*Dois entre/ }).waitFor();
+  await page.getByRole('row', { name: /^Regra geral Acima de.*Dois entre/ }).waitFor();
   await showOnLaptop('portal-clause');
   expect.soft(await inaccessible()).toEqual([]);
   await button('Incluir').click();

@@ -63,9 +63,9 @@ describe('for Excel', () => {
     );
   });
 
-  it("a file's amounts add up exactly for people, and stay numbers in JSON", async () => {
+  it("a file's amounts are decimals, for people and in JSON", async () => {
     expect(await sql(`SELECT sum(vendas.valor) FROM '${sales}'`)).toMatch(/30\.30\s*$/);
-    expect(await t.rows(`SELECT max(valor) FROM '${sales}'`)).toEqual([[20.2]]);
+    expect(await t.rows(`SELECT max(valor) FROM '${sales}'`)).toEqual([['20.20']]);
   });
 });
 
