@@ -127,7 +127,7 @@ export const fullCompany: MandateCompany = {
     { power: 'close_fx_contract', forbid: true, binds: 'company', instrument: 'procuracao' },
   ],
   approvals: [
-    { fact: 'conselho', upTo: '5.00', perOrder: true },
+    { fact: 'ata', upTo: '5.00', perOrder: true },
     {
       fact: 'ata',
       holds: false,
@@ -263,7 +263,7 @@ const rule = merged(
 
 const approval = object(
   { fact: one('ata') },
-  { holds: fc.boolean(), upTo: reais, ...days, powers, contract: words, ...cited },
+  { holds: fc.boolean(), upTo: reais, perOrder: fc.boolean(), ...days, powers, contract: words, ...cited },
 );
 
 /** Generates valid companies as the API returns them, in every notation that the file format allows. */

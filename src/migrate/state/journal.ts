@@ -246,7 +246,10 @@ export const readKnown = async (db: Db, migration: string): Promise<KnownMigrati
     'SELECT phase, state, plan, source, target, target_id AS "targetId", pairing FROM migrations WHERE name = $1',
     [migration],
   );
-  return rows[0] && { ...rows[0], phase: phaseOf(rows[0]) };
+  const [row] = rows;
+
+  // A plan that release 0.2.0 stored has no `sequences`.
+  return row && { ...row, phase: phaseOf(row), plan: { ...row.plan, sequences: row.plan.sequences ?? [] } };
 };
 
 /** Records the phase that a target has reached. */
