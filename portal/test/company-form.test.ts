@@ -69,6 +69,7 @@ const explicitSamples = samples.flatMap((company) =>
                 fraction,
                 { roles: fraction, excludesRequester: true },
                 { roles: { diretor: { weight: 'majority' } }, excludesRequester: true },
+                { roles: { diretor: { weight: 'all' } }, excludesRequester: true },
               ]
             : signers;
         return [
@@ -119,6 +120,7 @@ const defaults: Record<string, unknown> = {
   active: true,
   access: true,
   holds: true,
+  perOrder: false,
   suspended: false,
   forbid: false,
   review: false,

@@ -127,7 +127,7 @@ export const fullCompany: MandateCompany = {
     { power: 'close_fx_contract', forbid: true, binds: 'company', instrument: 'procuracao' },
   ],
   approvals: [
-    { fact: 'ata', upTo: '5.00', perOrder: true },
+    { fact: 'ata', upTo: '5.00', perOrder: true, instrument: 'contrato' },
     {
       fact: 'ata',
       holds: false,
