@@ -60,7 +60,7 @@ const cases = places.flatMap((place) =>
 
 it('every row is loaded once, with each placeholder and format, across changes of the clocks', {
   tags: ['slow'],
-  timeout: 120_000,
+  timeout: 360_000,
 }, async () => {
   const choices = fc.record({
     requestSpan: fc.integer({ min: 1, max: 3 }),

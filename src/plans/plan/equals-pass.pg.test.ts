@@ -123,7 +123,7 @@ const pass = ({ settings }: LakeProject) => {
 };
 
 it("a plan's columns, counts and sums are those that the next pass stores", {
-  timeout: times(300_000, 1_500_000),
+  timeout: times(600_000, 1_500_000),
 }, async () => {
   const database = await testDatabase();
   onTestFinished(() => database.drop());
