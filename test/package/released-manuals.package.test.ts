@@ -27,6 +27,13 @@ const notRunnable = [
  * outlives its release.
  */
 const replaced: Record<string, [before: string, after: string][]> = {
+  // `quarantine list` has one format for every table.
+  'docs/data/consolidate.md': [
+    [
+      'truncated      8 bytes  b.json#0 at byte 9',
+      'consolidate  exemplo.eventos  b.json#0  truncated (at byte 9)',
+    ],
+  ],
   // Its company names neither guarantees nor real estate, so those acts wait for a review, and are listed apart.
   'docs/desk/mandates.md': [['all powers, above R$ 50.000,00:', 'other powers, above R$ 50.000,00:']],
 };

@@ -26,6 +26,8 @@ const rewritten: Partial<Record<Version, string[]>> = {
     'pgboss.job_common',
     'pgboss.schedule',
   ],
+  // Marks every model of these releases for one rebuild.
+  '0.9.0': ['public.sql_models.correction'],
   '0.11.0': [
     // Only guarded a rollback.
     'public.lastro_migrations.compatible',
