@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest';
 import type { MandateChange } from '../../../src/client/openapi.ts';
-import { withActsConfirmed } from '../../../test/services/builders/confirmed.ts';
 import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
 import { paperFile } from '../sample-papers.ts';
 import { as, button, desk, go, inaccessible, page, showOnLaptop, verdict } from './fixture.ts';
@@ -26,6 +25,15 @@ const companyWith = (above: string, email: string) => ({
   rules: [
     { power: '*', allow: [{ administrador: 1 }] },
     { power: '*', above, require: [{ administrador: 2 }], text: clauses[2] },
+  ],
+});
+
+/** Names the acts that general powers leave in doubt. */
+const withoutDoubt = (company: ReturnType<typeof companyWith>) => ({
+  ...company,
+  rules: [
+    ...company.rules,
+    { power: ['sign_guarantee', 'sell_real_estate', 'encumber_real_estate'], forbid: true },
   ],
 });
 
@@ -66,7 +74,7 @@ export const approvalTests = (): void => {
     await as('Ana Moreira');
     await as(
       'Bruno Tavares',
-      await propose(withActsConfirmed(companyWith('10000.00', 'rual@cedro.example')), 'Cliente novo'),
+      await propose(withoutDoubt(companyWith('10000.00', 'rual@cedro.example')), 'Cliente novo'),
     );
     await page.getByRole('heading', { level: 1, name: `Cadastro de ${name}` }).waitFor();
     expect(await page.locator('.notice').allTextContents()).toEqual([]);
@@ -89,7 +97,7 @@ export const approvalTests = (): void => {
     await as(
       'Bruno Tavares',
       await propose(
-        withActsConfirmed(companyWith('100000.00', 'raul@cedro.example')),
+        withoutDoubt(companyWith('100000.00', 'raul@cedro.example')),
         'Limite digitado errado',
         correction,
       ),
