@@ -1,7 +1,6 @@
-import { existsSync } from 'node:fs';
-import { mkdtempDisposable, open } from 'node:fs/promises';
+import { createReadStream } from 'node:fs';
+import { mkdtempDisposable } from 'node:fs/promises';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { escapeIdentifier } from 'pg';
 import { guardTables, recordPersonalRead } from '../lake/lake.ts';
 import { workFolder } from '../platform/cli/temp-dir.ts';
@@ -15,34 +14,6 @@ import { prepareTable } from './target-table.ts';
 export type CopyDeps = PlanDeps & ColumnDeps & { readonly signal: AbortSignal };
 
 const blockBytes = 256 * 1024;
-
-/** Yields a file's bytes as they are written, so that PostgreSQL loads rows while DuckDB still formats others. */
-async function* followFile(
-  file: string,
-  writing: Promise<unknown>,
-  signal: AbortSignal,
-): AsyncGenerator<Buffer> {
-  let hasEnded = false;
-  const end = (): void => {
-    hasEnded = true;
-  };
-  writing.then(end, end);
-
-  while (!hasEnded && !existsSync(file)) await sleep(5);
-  if (hasEnded) await writing;
-
-  await using handle = await open(file);
-  for (;;) {
-    signal.throwIfAborted();
-    const wasWhole = hasEnded;
-    const { buffer, bytesRead } = await handle.read(Buffer.allocUnsafe(blockBytes), 0, blockBytes, null);
-
-    if (bytesRead > 0) yield buffer.subarray(0, bytesRead);
-    else if (wasWhole) break;
-    else await sleep(5);
-  }
-  await writing;
-}
 
 /** Replaces a table's rows, columns and descriptions with those that the publication's area sees in the lake. */
 export const copyTable = async (
@@ -71,9 +42,14 @@ export const copyTable = async (
   const kept = await prepareTable(target, table, columns);
   const names = columns.map(({ name }) => escapeIdentifier(name)).join(', ');
   const statement = `COPY ${qualified(target, table.name)} (${names}) FROM STDIN (FORMAT csv, HEADER)`;
-  const rows = await copyInto(target.tx, statement, followFile(file, writing, signal));
 
+  // DuckDB's threads write a file's blocks in any order, so it has holes until it is whole.
   const { rows: read } = await writing;
+  const rows = await copyInto(
+    target.tx,
+    statement,
+    createReadStream(file, { signal, highWaterMark: blockBytes }),
+  );
   if (rows !== read)
     throw new ExpectedError(
       `${table.source}: PostgreSQL took ${rows} of ${read} rows; the copy is unchanged`,

@@ -1,5 +1,7 @@
 // @module-tag slow
 
+import { open } from 'node:fs/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { runCommand } from '../../test/services/builders/command-line.ts';
 import { customersSql } from '../../test/services/builders/customers.ts';
@@ -20,6 +22,7 @@ import {
   type Lake,
   loadTable,
   openConfiguredLake,
+  openEngine,
 } from '../lake/lake.ts';
 import { withOpened } from '../platform/cli/context.ts';
 import { parseConfig } from '../platform/config.ts';
@@ -33,6 +36,7 @@ import { register } from './cli.ts';
 import { duePublications, publishRun } from './jobs.ts';
 import { lockExclusively } from './locks.ts';
 import { listPublications, replayPublications } from './publications.ts';
+import { refreshPublication } from './refresh.ts';
 
 let site: Publishing;
 let count = 0;
@@ -521,6 +525,31 @@ describe('the target database', () => {
       expect(JSON.stringify(rows)).not.toContain(site.bi.password.slice(-12));
     }
   });
+});
+
+it('publishes a table whose file is written in any order', async () => {
+  await site.load(`${name}.t`, 'SELECT 1 AS n');
+  await set(`${name}.t`);
+  await site.load(`${name}.t`, 'SELECT 2 AS n');
+
+  const copyTo = async (_sql, target) => {
+    await using file = await open(target.file, 'w');
+    await file.write('1\n2\n', 2);
+    await sleep(300);
+    await file.write('n\n', 0);
+    return { rows: 2 };
+  };
+  await inLake(async (lake) => {
+    const config = parseConfig(site.env);
+    await withOpened(openEngine({ lake: async () => lake, config }), (engine) =>
+      refreshPublication(
+        { db: site.desk.db, lake, config, engine: { ...engine, copyTo }, signal: AbortSignal.any([]) },
+        name,
+      ),
+    );
+  });
+
+  expect(await rowsOf('t')).toEqual([{ n: 1 }, { n: 2 }]);
 });
 
 it('a worker refreshes a publication that is due', async () => {
