@@ -113,3 +113,19 @@ CREATE TABLE review_subjects (
   envelope_id text PRIMARY KEY REFERENCES envelopes ON DELETE CASCADE,
   subjects text[] NOT NULL
 );
+
+-- Whether a product that a company's record names is in doubt depends on the areas' products.
+CREATE FUNCTION analyse_named_products() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+  IF EXISTS (
+    SELECT FROM changed n LEFT JOIN versoes_mandato v ON (v.tipo, v.chave, v.versao) = (n.tipo, n.chave, n.versao - 1)
+    WHERE n.tipo = 'areas' AND n.conteudo::json->>'product' IS DISTINCT FROM v.conteudo::json->>'product'
+  ) THEN
+    PERFORM request_mandate_analyses(ARRAY(
+      SELECT chave FROM mandatos JOIN versoes_mandato USING (tipo, chave, versao)
+      WHERE tipo = 'companies' AND strpos(conteudo, '"products"') > 0));
+  END IF;
+  RETURN NULL;
+END $$;
+CREATE TRIGGER analyse_products AFTER INSERT ON versoes_mandato REFERENCING NEW TABLE AS changed
+  FOR EACH STATEMENT EXECUTE FUNCTION analyse_named_products();

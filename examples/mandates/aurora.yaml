@@ -11,3 +11,4 @@ companies:
     rules:
       - { power: "*", upTo: "50000.00", signers: [{ diretor: 1 }] }
       - { power: "*", signers: [{ diretor: 2 }, { diretor: 1, procurador: 1 }, { procurador: 2 }] }
+      - { power: [sign_guarantee, sell_real_estate, encumber_real_estate], forbid: true }

@@ -7,6 +7,7 @@ import { transaction } from '../platform/postgres/pool.ts';
 import { readHolds } from '../platform/privacy/holds.ts';
 import type { Store } from '../platform/store/store.ts';
 import { removeOldDrafts } from './changes/saved-drafts.ts';
+import { hasDoubtByHistory } from './doubts/stored-doubts.ts';
 import { isPartyHeldSql, isVersionHeldSql } from './erasure/held-versions.ts';
 import { openBudget } from './model/acts.ts';
 import { objectKey } from './store/documents.ts';
@@ -43,10 +44,29 @@ const analysisMs = 35_000;
 
 export type RetentionDeps = { db: Pool; store: Store; clock: () => Date; retentionDays: number };
 
+const expiredVersionsSql = `
+  FROM versoes_mandato n JOIN versoes_mandato v ON (v.tipo, v.chave, v.versao) = (n.tipo, n.chave, n.versao - 1)
+  WHERE n.versao > 1 AND n.vigente_desde < $1 AND NOT ${isVersionHeldSql}`;
+
 const supersededSql = `
   DELETE FROM versoes_mandato WHERE ctid = ANY (ARRAY(
-    SELECT v.ctid FROM versoes_mandato n JOIN versoes_mandato v ON (v.tipo, v.chave, v.versao) = (n.tipo, n.chave, n.versao - 1)
-    WHERE n.versao > 1 AND n.vigente_desde < $1 AND NOT ${isVersionHeldSql} LIMIT ${batch}))`;
+    SELECT v.ctid ${expiredVersionsSql} AND v.chave <> ALL ($2) LIMIT ${batch}))`;
+
+/** Returns the companies whose expired versions must stay, because a doubt rests on them. */
+const companiesInDoubt = async (db: Pool, before: Date, now: Date): Promise<string[]> => {
+  const { rows } = await db.query<{ cnpj: string }>(
+    `SELECT DISTINCT v.chave AS cnpj ${expiredVersionsSql} AND v.tipo = 'companies'`,
+    [before],
+  );
+
+  const inDoubt: string[] = [];
+  for (const { cnpj } of rows) {
+    if (await hasDoubtByHistory(db, cnpj, now)) {
+      inDoubt.push(cnpj);
+    }
+  }
+  return inDoubt;
+};
 
 const decidedSql = `
   DELETE FROM alteracoes_mandato WHERE alteracao_id = ANY (ARRAY(
@@ -77,7 +97,7 @@ const unusedSql = `
 
 /**
  * Removes versions that were superseded, companies that were closed, and unused documents that were uploaded more than
- * the retention period ago. What a legal hold covers, or a held order cites, stays.
+ * the retention period ago. What a legal hold covers, a held order cites, or a doubt rests on, stays.
  */
 export const removeExpiredMandates = async ({
   db,
@@ -91,7 +111,7 @@ export const removeExpiredMandates = async ({
   if ((await readHolds(db)).some(({ isBroad }) => isBroad)) return { versions: 0, objects: 0 };
 
   const before = new Date(clock().getTime() - retentionDays * 86_400_000);
-  let versions = await removeBatches(db, supersededSql, before);
+  let versions = await removeBatches(db, supersededSql, before, await companiesInDoubt(db, before, clock()));
   await removeBatches(db, decidedSql, before);
   await transaction(db, async (tx) => {
     await lockMandates(tx);

@@ -144,6 +144,8 @@ export const approvalTests = (): void => {
     await as('Ana Moreira');
     await as('Bruno Tavares', await propose(company('raul@cedro.example'), 'E-mail corrigido'));
     await page.getByRole('checkbox', { name: doubt }).check();
+    await page.getByText('passa a assinar sem revisão').waitFor();
+    expect(await page.getByText('Quem pode assinar não muda').count()).toBe(0);
     await showOnLaptop('portal-doubt-approval');
     expect.soft(await inaccessible()).toEqual([]);
     await approveAndOpenCompany();

@@ -9,8 +9,10 @@ import {
 import { isDecided } from '../../../test/services/builders/desk.ts';
 import { cnpjNumber } from '../../../test/services/builders/document-numbers.ts';
 import { combinationsOf, ofGraveActs } from '../../../test/services/builders/mandates.ts';
+import { openMemoryStore } from '../../../test/services/servers/memory-store.ts';
 import type { OrderView } from '../../orders/view/view.ts';
 import type { ChangeView } from '../changes/schema.ts';
+import { removeExpiredMandates } from '../jobs.ts';
 import type { CompanyView } from '../view/schema.ts';
 import { analyseCompanies } from '../worklist/analyse-companies.ts';
 import { operator, withWorkList } from '../worklist/work-list.ts';
@@ -143,11 +145,14 @@ it.each([
   ['term_extended', anyAdministrator, director({ until: '2025-01-31' }), director({ until: '2099-01-31' })],
   ['partner_removed', byCapital, [partner('A', 10), partner('B', 90)], [partner('A', 10)]],
 ])(
-  '%s outlasts an unrelated change, and is another doubt when the edit is repeated',
+  '%s outlasts an unrelated change and retention, and is another doubt when the edit is repeated',
   async (code, rule, people, edited) => {
     const record = await desk.company(people, [rule, ofGraveActs]);
     const [doubt] = await doubtsIn([{ ...record, people: edited }]);
     expect(doubt?.code).toBe(code);
+
+    const clock = () => new Date(Date.now() + 2 * 86_400_000);
+    await removeExpiredMandates({ db: desk.db, store: openMemoryStore(), clock, retentionDays: 1 });
 
     const renamed = { ...record, people: edited, name: 'Outro Nome Ltda' };
     expect(await doubtsIn([renamed])).toMatchObject([{ code, confirmation: doubt?.confirmation }]);
@@ -209,6 +214,10 @@ it('a prohibition for a misspelt product makes the orders of that product wait, 
   const { stderr } = await desk.apply({ areas: [{ ...area, product: 'capital_giro' }], companies: [record] });
   expect(stderr.match(/capital-giro/g)).toHaveLength(1);
   expect((await desk.orderFor(record.cnpj)).waiting?.reason).toBe('needs_review');
+  expect(await workOf(record.cnpj)).toEqual([expect.stringContaining('capital-giro')]);
+
+  await desk.apply({ areas: [{ ...area, product: 'capital-giro' }] });
+  expect(await workOf(record.cnpj)).toEqual([]);
   await desk.apply({ areas: [area] });
 });
 

@@ -1,5 +1,7 @@
 import type { Db } from '../../platform/postgres/pool.ts';
 import { recordsOf } from '../file/write.ts';
+import { ownDoubtsOf } from '../model/doubts/find-doubts.ts';
+import type { DoubtCode } from '../model/finding-classes.ts';
 import { withBuiltIn } from '../model/reference-data.ts';
 import type { Company } from '../model/schema.ts';
 import { readStoredCatalog, readVersionAt } from '../store/records.ts';
@@ -19,6 +21,15 @@ export const readStoredParty = (db: Db, cnpj: string, at: Date): Promise<Party |
 export const readStoredReadings = async (db: Db, cnpj: string, setting: Setting): Promise<OpenReading[]> => {
   const party = await readStoredParty(db, cnpj, setting.now);
   return party ? openReadings(party, setting) : [];
+};
+
+const byHistory: readonly DoubtCode[] = ['partner_removed', 'term_extended', 'term_still_in_force'];
+
+/** Whether a company has a doubt that only its earlier versions show, so that it would end with them. */
+export const hasDoubtByHistory = async (db: Db, cnpj: string, now: Date): Promise<boolean> => {
+  const party = await readStoredParty(db, cnpj, now);
+  const doubts = party ? ownDoubtsOf(party.own) : [];
+  return doubts.some(({ code, span }) => byHistory.includes(code) && span.end > now.getTime());
 };
 
 export type CompanyDoubts = { cnpj: string; name: string; doubts: OpenDoubt[] };

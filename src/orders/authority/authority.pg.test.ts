@@ -5,7 +5,9 @@ import { runCommand } from '../../../test/services/builders/command-line.ts';
 import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { register } from '../../mandates/cli.ts';
+import { transaction } from '../../platform/postgres/pool.ts';
 import { openDecisions } from '../../quorum/quorum.ts';
+import { setApprovalUses } from '../store/approval-uses.ts';
 import { checkAuthority, type Signer } from './authority.ts';
 
 let database: TestDatabase;
@@ -155,6 +157,32 @@ describe('undetermined authority', () => {
       expect((await ask(company, 100, [by(ana), by(bia)])).authority).toBe('sufficient');
     },
   );
+
+  it("an act beyond what orders have left of an approval's ceiling needs a review", async () => {
+    const company = await companyWith(
+      {},
+      {
+        rules: [{ power: '*', needs: ['conselho'], signers: [{ diretor: 1 }] }],
+        facts: { conselho: 'aprovação do conselho' },
+        approvals: [{ fact: 'conselho', upTo: '5000.00', from: '2024-01-01', until: '2099-12-31' }],
+      },
+    );
+    expect((await ask(company, 4_000, [by(ana)])).authority).toBe('sufficient');
+
+    const use = {
+      orderKey: 'first',
+      company,
+      fact: 'conselho',
+      power: 'sign_credit_contract',
+      contractId: null,
+    };
+    await transaction(database.pool, (tx) =>
+      setApprovalUses(tx, 'first', [{ ...use, amountCents: 400_000, at: new Date() }]),
+    );
+
+    expect((await ask(company, 4_000, [by(ana)])).authorityReason).toBe('needs_review');
+    expect((await ask(company, 1_000, [by(ana)])).authority).toBe('sufficient');
+  });
 
   it("signers' authority is undetermined if a rule forbids the act on one platform only and the check names no platform", async () => {
     const rules = [

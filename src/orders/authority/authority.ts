@@ -5,8 +5,10 @@ import { withoutAlias } from '../../partners/partners.ts';
 import { type PersonIds, personIds } from '../../platform/privacy/person-ids.ts';
 import type { Decisions } from '../../quorum/quorum.ts';
 import type { CheckedSignature, Outcome as FileOutcome } from '../../signed-pdf/contract.ts';
+import { type ApprovalUse, approvalsOfParty, isShared } from '../decide/approval-ceilings.ts';
 import { type Reading, statusOf } from '../decide/powers.ts';
 import { checkParty, restrictedTo } from '../decide/sufficiency.ts';
+import { readApprovalUses } from '../store/approval-uses.ts';
 import {
   type AskedAct,
   type Decide,
@@ -64,6 +66,8 @@ type Judging = {
   question: AuthorityQuestion;
   /** The powers at each evaluated instant, keyed by epoch milliseconds. */
   known: ReadonlyMap<number, KnownPowers>;
+  /** What orders have taken from the ceilings of the company's approvals. */
+  approvalUses: readonly ApprovalUse[];
 };
 
 /**
@@ -71,7 +75,7 @@ type Judging = {
  * signatures of an order.
  */
 const judge = async (
-  { decide, idOf, question, known }: Judging,
+  { decide, idOf, question, known, approvalUses }: Judging,
   signatures: readonly Timed[],
   setting: Setting,
   adjust = withPeriodLimitsInDoubt,
@@ -79,7 +83,7 @@ const judge = async (
   const readings = new Map<number, Reading>();
   for (const time of new Set([question.receivedAt, ...signatures.map(({ at }) => at)].map(Number))) {
     const { powers, contacts } = known.get(time) as KnownPowers;
-    const facts = { powers: adjust(powers), contacts, at: new Date(time) };
+    const facts = { powers: adjust(powers), contacts, at: new Date(time), approvalUses };
     readings.set(time, await readingOf({ decide, idOf }, { ...question, ...setting }, facts));
   }
   const readingAt = (at: Date): Reading => readings.get(at.getTime()) as Reading;
@@ -246,7 +250,12 @@ export const checkAuthority = async (
   };
   // These opaque person ids never leave this function, so a random key can replace the installation's key.
   const idOf = personIds(randomBytes(32));
-  const { doubt, ...outcome } = await judgeAll({ decide, idOf, question, known });
+  const ceilings = [...known.values()].flatMap(({ powers }) => approvalsOfParty({ powers })).filter(isShared);
+  const approvalUses = await readApprovalUses(
+    deps.db,
+    ceilings.map(({ sharedCeiling }) => sharedCeiling.company),
+  );
+  const { doubt, ...outcome } = await judgeAll({ decide, idOf, question, known, approvalUses });
   const people = new Map(
     known
       .get(receivedAt.getTime())

@@ -3,6 +3,7 @@ import type { CompanyPowers } from '../../partners/partners.ts';
 import type { PersonIds } from '../../platform/privacy/person-ids.ts';
 import type { QuorumInput, QuorumOutput, Reservation } from '../../quorum/contract.ts';
 import { namesIn } from '../../quorum/quorum.ts';
+import type { ApprovalUse } from '../decide/approval-ceilings.ts';
 import type { Reading } from '../decide/powers.ts';
 import { companyInput } from '../decide/quorum-input.ts';
 import type { OrderTerms } from '../model.ts';
@@ -61,11 +62,13 @@ export const withPeriodLimitsInDoubt = (powers: CompanyPowers): CompanyPowers =>
 /** The retention and notification settings are omitted, because they do not affect a decision. */
 const terms = { consultsPowers: true, requiresRegistry: false } as OrderTerms;
 
+type Facts = Pick<KnownPowers, 'powers' | 'contacts'> & { at: Date; approvalUses: readonly ApprovalUse[] };
+
 /** Decides an act at one instant as an order would, without any reviewer's answer. */
 export const readingOf = async (
   { decide, idOf }: { decide: Decide; idOf: PersonIds },
   { company, power, amountCents, platform, product }: AskedAct & Setting,
-  { powers, contacts, at }: Pick<KnownPowers, 'powers' | 'contacts'> & { at: Date },
+  { powers, contacts, at, approvalUses }: Facts,
 ): Promise<Reading> => {
   const requester = { type: 'company', document: company } as const;
   const input = companyInput(
@@ -77,6 +80,7 @@ export const readingOf = async (
       at,
       settlements: [],
       uses: [],
+      approvalUses,
       idOf,
     },
     powers,

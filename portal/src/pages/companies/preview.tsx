@@ -1,4 +1,4 @@
-import type { ReactNode } from 'react';
+import { type ReactNode, use } from 'react';
 import type { MandatePreview } from '../../../../src/client/openapi.ts';
 import { and, combinationWords, given, type Names } from '../../../../src/shared/wording/mandates.ts';
 import { isUrgent } from '../../../../src/shared/wording/shown-findings.ts';
@@ -11,7 +11,7 @@ import { RecordDifferences } from '../records/differences.tsx';
 import { Collapsed, Row } from './change-parts.tsx';
 import { useClauseNames } from './clause-names.ts';
 import { Differences } from './differences.tsx';
-import { PreviewDoubts } from './doubts.tsx';
+import { Confirming, PreviewDoubts } from './doubts.tsx';
 import { Parameters } from './parameters.tsx';
 import { Combinations, SigningTable } from './signing-table.tsx';
 import { actLines, signerLines } from './words/acts.ts';
@@ -19,6 +19,8 @@ import { sortFindings } from './words/findings.ts';
 import { effectNotes, titleOf } from './words/headline.ts';
 
 type Props = { preview: MandatePreview; names: Names };
+
+const confirmedWords = 'Quem dependia das dúvidas marcadas passa a assinar sem revisão';
 
 /** Shows who gains and who loses signing power through a proposed change, and the warnings about it. */
 export const Impact = ({
@@ -32,13 +34,17 @@ export const Impact = ({
 }) => {
   const { acts, isWhole } = preview;
   const notes = effectNotes(preview);
+  const isConfirming = use(Confirming)?.confirmed[preview.key] !== undefined;
+  const changesSigners = acts.length > 0 || !isWhole;
+  const isOnlyEffect = isConfirming && !changesSigners;
+
   return (
     <>
       <Verdict
-        tone={acts.length > 0 || !isWhole || notes.length > 0 ? 'warn' : 'off'}
+        tone={changesSigners || isConfirming || notes.length > 0 ? 'warn' : 'off'}
         word={word}
-        title={title}
-        detail={notes.join(' ')}
+        title={isOnlyEffect ? confirmedWords : title}
+        detail={[...notes, ...(isConfirming && changesSigners ? [`${confirmedWords}.`] : [])].join(' ')}
       />
       <OfficeChanges preview={preview} />
       <NotAnalysed preview={preview} />
