@@ -1,6 +1,7 @@
 import type { Pool } from 'pg';
 import type { Config } from '../platform/config.ts';
 import { ExpectedError } from '../platform/errors.ts';
+import { runLease } from '../platform/jobs/run-lease.ts';
 import { type RunOrigin, runUnderLease } from '../platform/jobs/runs.ts';
 import { awaitsReconciliation } from '../platform/journal/state.ts';
 import { parseLsn } from '../platform/postgres/lsn.ts';
@@ -11,7 +12,7 @@ import { readHomeFiles } from './home-files.ts';
 import { backupRun } from './jobs.ts';
 import { unbrokenSegmentsAfter } from './restore-plan.ts';
 import { removeExpired } from './retention.ts';
-import { readBackupRole } from './server.ts';
+import { identifyServer, readBackupRole } from './server.ts';
 import { isSegmentStored, listWal, type WalArchive } from './wal/archive.ts';
 import type { WalStart } from './wal/receiver.ts';
 import { parseHistory, segmentOf } from './wal/segments.ts';
@@ -24,12 +25,23 @@ export type BackupDeps = {
   readonly origin?: RunOrigin;
 };
 
+/** A restored database has the lease of the backup that it came from, which nobody will release. */
+const releaseInheritedLease = async (pool: Pool): Promise<void> => {
+  const { system, timeline } = await identifyServer(pool);
+  await pool.query(
+    `UPDATE leases SET holder = NULL, expires_at = clock_timestamp()
+     WHERE name = $1 AND holder IS NOT NULL AND acquired_at < (SELECT min(inicio) FROM epocas WHERE servidor = $2)`,
+    [runLease(backupRun.name, 'database'), `${system}/${timeline}`],
+  );
+};
+
 /**
  * Takes a base backup and removes expired ones, under a lease, and records the job's progress and result.
  * @throws LeaseHeldError if another backup is in progress
  */
-export const runBackup = ({ pool, store, config, signal, origin }: BackupDeps): Promise<BaseBackup> =>
-  runUnderLease(
+export const runBackup = async ({ pool, store, config, signal, origin }: BackupDeps): Promise<BaseBackup> => {
+  await releaseInheritedLease(pool);
+  return runUnderLease(
     { pool, clock: () => new Date(), signal },
     {
       kind: backupRun.name,
@@ -58,6 +70,7 @@ export const runBackup = ({ pool, store, config, signal, origin }: BackupDeps): 
       return backup;
     },
   );
+};
 
 /** @throws ExpectedError if the session's role may not take backups */
 export const requireBackupRole = async (pool: Pool): Promise<void> => {

@@ -11,6 +11,7 @@ import { identifyServer } from './server.ts';
 import { compression } from './wal/archive.ts';
 import { closeWhenIdle } from './wal/idle-timeout.ts';
 import { type Branch, segmentSizeOf } from './wal/segments.ts';
+import { claimServerTimeline } from './wal/timelines.ts';
 
 /**
  * Uncompressed size of one backup volume. S3 limits the size of objects, and a failed volume can be resent by
@@ -157,8 +158,11 @@ export const takeBaseBackup = async (
   const connection = { name: 'lastro base backup', onError: () => {} };
   return withReplication(url, connection, async (client, wire) => {
     using _ = closeWhenIdle(client, wire, idleTimeoutMs);
-    const { rows } = await client.query<{ systemid: string }>('IDENTIFY_SYSTEM');
+    const { rows } = await client.query<{ systemid: string; timeline: string }>('IDENTIFY_SYSTEM');
     const of = { system: rows[0]?.systemid ?? '', id: newId('bkp', started.now) };
+    const archive = { store, system: of.system, segmentBytes: await segmentSizeOf(db) };
+    await claimServerTimeline({ db, replication: client }, archive, Number(rows[0]?.timeline), { signal });
+
     const files = filesOf(wire);
     // For several result sets the driver returns an array, which its types omit.
     const copying = client.query(
@@ -193,7 +197,7 @@ export const takeBaseBackup = async (
       version: started.version,
       startLsn: first.recptr,
       endLsn: last.recptr,
-      segmentBytes: await segmentSizeOf(db),
+      segmentBytes: archive.segmentBytes,
       startedAt: started.now.toISOString(),
       finishedAt: (await identifyServer(db)).now.toISOString(),
       volumes,

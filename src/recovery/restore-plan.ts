@@ -16,7 +16,7 @@ import {
   segmentName,
   segmentOf,
 } from './wal/segments.ts';
-import { chooseTimeline, listTimelines } from './wal/timelines.ts';
+import { chooseTimeline, listTimelines, type Stored } from './wal/timelines.ts';
 
 /** What to restore. */
 export type RestoreTarget = {
@@ -32,7 +32,7 @@ export type RestoreTarget = {
 /** One timeline of one database in the backup store. */
 export type BackupChain = {
   readonly archive: WalArchive;
-  readonly wal: StoredWal;
+  readonly wal: Stored;
   readonly timeline: number;
   readonly history: readonly Branch[];
   /** The base backups from which WAL replay can reach this timeline, oldest first. */
@@ -55,7 +55,7 @@ export const findChain = async (target: RestoreTarget, running?: ServerIdentity)
       `${store.url} has backups of several databases. Choose one with --system: ${systems.map(systemText).join(', ')}`,
     );
   const archive = { store, system: newest.system, segmentBytes: newest.segmentBytes };
-  const wal = await listWal(archive);
+  const wal = { ...(await listWal(archive)), backups: all };
 
   const own = listTimelines(wal).find(
     (each) => running?.system === archive.system && each.timeline === running.timeline,
@@ -70,7 +70,7 @@ export const findChain = async (target: RestoreTarget, running?: ServerIdentity)
 
 /** The stored segments that follow a base backup. The backup itself contains the WAL up to its `endLsn`. */
 export const segmentsAfter = (
-  { wal, timeline, history }: Pick<BackupChain, 'wal' | 'timeline' | 'history'>,
+  { wal, timeline, history }: Pick<BackupChain, 'timeline' | 'history'> & { readonly wal: StoredWal },
   { endLsn, segmentBytes }: BaseBackup,
 ): Replay => {
   const from = segmentOf(parseLsn(endLsn) - 1n, segmentBytes) + 1n;

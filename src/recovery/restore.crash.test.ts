@@ -134,7 +134,9 @@ describe("a restore rehearsal that shares the original server's backup store", (
     restoring.catch(() => {});
     for (; !isOver; await sleep(100))
       await server.db.query(`SELECT pg_logical_emit_message(true, 'load', '')`);
-    expect(JSON.parse((await restoring).stdout)).toMatchObject({
+    const { code, stdout } = await restoring.catch((error) => error);
+    expect(code).toBe(1);
+    expect(JSON.parse(stdout)).toMatchObject({
       reconciliation: { finished: false, problems: [] },
     });
     expect(await readHead(store)).toBeUndefined();

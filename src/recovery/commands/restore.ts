@@ -44,8 +44,8 @@ export const addRestoreCommand = (program: Command, context: CliContext, reconci
       'after',
       `
 Nothing is overwritten. Stop everything that uses the old database first, or both would accept orders.
-Exit code 1 if the WAL cannot be replayed to its end, or something in the object store cannot be recovered.
-If the original database is still running, the result is a copy: exit code 0, but reconciliation.finished is false in --json.
+Exit code 1 if the WAL cannot be replayed to its end, if something in the object store cannot be recovered, or if the
+original database is still running, so that the result is only a copy.
 
 Examples:
   lastro restore
@@ -136,9 +136,7 @@ const restoreEmbedded = async (
     { backup: backup.id, timeline, lastCommit, home, seconds, reconciliation: result },
     `The database is back in ${home}, as of ${lastCommit.toISOString()}, in ${seconds.toFixed(1)} s.\n${text}`,
   );
-  // The exit code ignores `finished`: a trial restore while the original database is still running counts as
-  // a success, although its reconciliation never finishes.
-  if (result.problems.length > 0) context.setExitCode(1);
+  if (!result.finished) context.setExitCode(1);
 };
 
 /**

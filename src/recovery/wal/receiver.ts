@@ -12,7 +12,7 @@ import type { Store } from '../../platform/store/store.ts';
 import { listWal, putPart, putSegment, removeParts, type WalArchive } from './archive.ts';
 import { closeWhenIdle } from './idle-timeout.ts';
 import { parseHistory, type Segment, segmentOf, segmentSizeOf } from './segments.ts';
-import { claimTimeline } from './timelines.ts';
+import { claimServerTimeline } from './timelines.ts';
 
 /** Maximum bytes received but not yet stored. Beyond it the stream is paused. */
 const maxWaiting = 64 * 1024 ** 2;
@@ -115,18 +115,17 @@ const findStart = async (
   const archive: WalArchive = { store, system: system.systemid, segmentBytes };
   const timeline = Number(system.timeline);
   const first = [await reserveLog(client, db)];
-  if (timeline > 1) {
-    const { rows } = await client.query<{ content: string }>(`TIMELINE_HISTORY ${timeline}`);
-    const history = String(rows[0]?.content);
-    const began = await beginOf(db, `${archive.system}/${timeline}`);
-    // If this receiver was streaming from the previous server, it knows that the stream has ended, so it need
-    // not wait to see whether the old timeline is still being written.
-    const quietMs = sender.pid === undefined ? timing?.quietMs : 0;
-    await claimTimeline(archive, timeline, { history, began, signal, quietMs });
-    // Do not start streaming before the point where this timeline branched from its parent: it has no earlier
-    // segments.
-    first.push(parseHistory(history).at(-1)?.at ?? 0n);
-  }
+  // If this receiver was streaming from the previous server, it knows that the stream has ended, so it need
+  // not wait to see whether the old timeline is still being written.
+  const quietMs = sender.pid === undefined ? timing?.quietMs : 0;
+  const history = await claimServerTimeline({ db, replication: client }, archive, timeline, {
+    signal,
+    quietMs,
+  });
+  // Do not start streaming before the point where this timeline branched from its parent: it has no earlier
+  // segments.
+  first.push(parseHistory(history).at(-1)?.at ?? 0n);
+
   const { segments } = await listWal(archive);
   const own = segments.filter((segment) => segment.timeline === timeline);
   const numbers = [
@@ -134,19 +133,6 @@ const findStart = async (
     ...own.map((segment) => segment.number),
   ].sort((one, next) => (one < next ? -1 : 1));
   return { archive, timeline, from: (numbers.at(-1) ?? 0n) * BigInt(segmentBytes) };
-};
-
-/**
- * Returns when Lastro first ran on this timeline, which distinguishes two servers restored from the same
- * backup.
- */
-const beginOf = async (db: ReceiveWal['db'], server: string): Promise<Date> => {
-  const { rows } = await db.query<{ inicio: Date }>(
-    'SELECT inicio FROM epocas WHERE servidor = $1 ORDER BY epoca LIMIT 1',
-    [server],
-  );
-  if (rows[0]) return rows[0].inicio;
-  throw new Error('waiting for the first start of Lastro on the restored database');
 };
 
 /** Ensures that the replication slot exists, and returns the position from which it retains WAL. */

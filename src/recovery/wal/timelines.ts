@@ -1,6 +1,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
+import type pg from 'pg';
 import { ExpectedError } from '../../platform/errors.ts';
 import { formatLsn, parseLsn } from '../../platform/postgres/lsn.ts';
+import type { Db } from '../../platform/postgres/pool.ts';
 import { ObjectExistsError, readText } from '../../platform/store/store.ts';
 import { historyKey, listWal, type StoredHistory, type StoredWal, type WalArchive } from './archive.ts';
 
@@ -80,14 +82,68 @@ export const claimTimeline = async (
 };
 
 /**
+ * Returns when Lastro first ran on a timeline, which distinguishes two servers restored from the same backup.
+ */
+const firstStartOn = async (db: Pick<Db, 'query'>, system: string, timeline: number): Promise<Date> => {
+  const { rows } = await db.query<{ inicio: Date }>(
+    'SELECT inicio FROM epocas WHERE servidor = $1 ORDER BY epoca LIMIT 1',
+    [`${system}/${timeline}`],
+  );
+  if (rows[0]) return rows[0].inicio;
+  throw new Error('waiting for the first start of Lastro on the restored database');
+};
+
+/**
+ * Claims the timeline of a restored or promoted server, and returns its history. Whoever stores that server's WAL or
+ * files must call it first.
+ * @throws TimelineConflictError
+ */
+export const claimServerTimeline = async (
+  { db, replication }: { readonly db: Pick<Db, 'query'>; readonly replication: pg.Client },
+  archive: WalArchive,
+  timeline: number,
+  watch: Watch,
+): Promise<string> => {
+  if (timeline === 1) return '';
+
+  const { rows } = await replication.query<{ content: string }>(`TIMELINE_HISTORY ${timeline}`);
+  const history = String(rows[0]?.content);
+  const began = await firstStartOn(db, archive.system, timeline);
+  await claimTimeline(archive, timeline, { history, began, ...watch });
+  return history;
+};
+
+/**
  * Returns when a timeline began, from the last `# <time>` comment in its history file. Earlier such comments belong to
  * its ancestors, because PostgreSQL copies the parent timeline's file.
  */
 const beganAt = ({ text }: StoredHistory): Date =>
   new Date([...text.matchAll(/^# (\S+)$/gm)].at(-1)?.[1] ?? Number.NaN);
 
+/** The stored WAL and base backups of a database. A timeline may have only one of the two. */
+export type Stored = StoredWal & {
+  /** Oldest first. */
+  readonly backups: readonly { readonly timeline: number; readonly startedAt: string }[];
+};
+
+const startOf = ({ histories, backups }: Stored, timeline: number): Date | null => {
+  const history = histories.get(timeline);
+  if (history) return beganAt(history);
+
+  const first = backups.find((backup) => backup.timeline === timeline);
+  return first && timeline > 1 ? new Date(first.startedAt) : null;
+};
+
 /** Older timelines that were still written after this one had started. */
-const rivalsOf = ({ histories, ends }: StoredWal, timeline: number): number[] => {
+const rivalsOf = (stored: Stored, timeline: number): number[] => {
+  const began = startOf(stored, timeline);
+  const backedUp = stored.backups
+    .filter((backup) => began && backup.timeline < timeline && new Date(backup.startedAt) > began)
+    .map((backup) => backup.timeline);
+  return [...new Set([...streamedRivalsOf(stored, timeline), ...backedUp])];
+};
+
+const streamedRivalsOf = ({ histories, ends }: StoredWal, timeline: number): number[] => {
   const history = histories.get(timeline);
   if (!history) return [];
   const lines = history.text.matchAll(/^# stored (\d+) (\S+)$/gm);
@@ -109,17 +165,16 @@ export type Timeline = {
 };
 
 /** The stored timelines, oldest first. */
-export const listTimelines = ({ histories, ends }: StoredWal): Timeline[] =>
-  [...new Set([1, ...histories.keys(), ...ends.keys()])]
+export const listTimelines = (stored: Stored): Timeline[] => {
+  const { histories, ends, backups } = stored;
+  return [...new Set([1, ...histories.keys(), ...ends.keys(), ...backups.map(({ timeline }) => timeline)])]
     .sort((one, next) => one - next)
-    .map((timeline) => {
-      const history = histories.get(timeline);
-      return {
-        timeline,
-        startedAt: history ? beganAt(history) : null,
-        lastWrittenAt: ends.get(timeline)?.writtenAt ?? null,
-      };
-    });
+    .map((timeline) => ({
+      timeline,
+      startedAt: startOf(stored, timeline),
+      lastWrittenAt: ends.get(timeline)?.writtenAt ?? null,
+    }));
+};
 
 /** Formats a timeline as one line of output. */
 export const timelineText = ({ timeline, startedAt, lastWrittenAt }: Timeline): string => {
@@ -129,7 +184,7 @@ export const timelineText = ({ timeline, startedAt, lastWrittenAt }: Timeline): 
 };
 
 /** Whether a restore to the latest state chooses this timeline when `--timeline` is not given. */
-export const isDefaultTimeline = (wal: StoredWal, timeline: number): boolean =>
+export const isDefaultTimeline = (wal: Stored, timeline: number): boolean =>
   listTimelines(wal).at(-1)?.timeline === timeline && rivalsOf(wal, timeline).length === 0;
 
 /**
@@ -137,7 +192,7 @@ export const isDefaultTimeline = (wal: StoredWal, timeline: number): boolean =>
  * @throws ExpectedError if the requested one is not stored, or two were written at the same time
  */
 export const chooseTimeline = (
-  wal: StoredWal,
+  wal: Stored,
   { at, timeline: requested }: { readonly at?: Date | undefined; readonly timeline?: number | undefined },
 ): number => {
   const all = listTimelines(wal);
