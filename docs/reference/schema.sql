@@ -2174,6 +2174,7 @@ CREATE TABLE versoes_mandato (
 CREATE INDEX versoes_mandato_por_alteracao ON versoes_mandato USING btree (alteracao_id);
 CREATE INDEX versoes_mandato_sucessoras ON versoes_mandato USING btree (vigente_desde) WHERE versao > 1;
 CREATE INDEX versoes_mandato_por_conjuge ON versoes_mandato USING btree ((conteudo::json ->> 'spouse'::text)) WHERE tipo = 'people'::text;
+CREATE TRIGGER analyse_products AFTER INSERT ON versoes_mandato REFERENCING NEW TABLE AS changed FOR EACH STATEMENT EXECUTE FUNCTION analyse_named_products();
 CREATE TRIGGER analyse_rewritten AFTER UPDATE ON versoes_mandato REFERENCING NEW TABLE AS changed FOR EACH STATEMENT EXECUTE FUNCTION analyse_changed_mandates();
 CREATE TRIGGER analyse_stored AFTER INSERT ON versoes_mandato REFERENCING NEW TABLE AS changed FOR EACH STATEMENT EXECUTE FUNCTION analyse_changed_mandates();
 CREATE TRIGGER identify AFTER INSERT ON versoes_mandato REFERENCING NEW TABLE AS stored FOR EACH STATEMENT EXECUTE FUNCTION identify_stored_people();
@@ -2537,6 +2538,22 @@ BEGIN
           OFFSET 0) n
     )
     SELECT document FROM reached));
+  RETURN NULL;
+END $function$;
+
+CREATE OR REPLACE FUNCTION public.analyse_named_products()
+ RETURNS trigger
+ LANGUAGE plpgsql
+AS $function$
+BEGIN
+  IF EXISTS (
+    SELECT FROM changed n LEFT JOIN versoes_mandato v ON (v.tipo, v.chave, v.versao) = (n.tipo, n.chave, n.versao - 1)
+    WHERE n.tipo = 'areas' AND n.conteudo::json->>'product' IS DISTINCT FROM v.conteudo::json->>'product'
+  ) THEN
+    PERFORM request_mandate_analyses(ARRAY(
+      SELECT chave FROM mandatos JOIN versoes_mandato USING (tipo, chave, versao)
+      WHERE tipo = 'companies' AND strpos(conteudo, '"products"') > 0));
+  END IF;
   RETURN NULL;
 END $function$;
 

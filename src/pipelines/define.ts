@@ -16,6 +16,7 @@ import {
 import { goldErrors, shapeErrors } from './definition/declaration-schema.ts';
 import { httpSourceErrors, requestSlices } from './definition/http-faults.ts';
 import { type GoldInput, normalizeGold, normalizeInput, type PipelineShorthand } from './definition/input.ts';
+import { parentKeyErrors } from './definition/parent-key.ts';
 import { readsFullLists, returnsChanges } from './definition/windows.ts';
 
 const columnShape = /^[a-z][a-z0-9_]*$/;
@@ -97,7 +98,7 @@ const checkSilver = (declaration: PipelineDeclaration): string[] => {
 const checkConsistency = (declaration: PipelineDeclaration): string[] => {
   const { source, windows, gold = [] } = declaration;
   const slices = requestSlices(declaration);
-  const errors = checkSilver(declaration);
+  const errors = [...checkSilver(declaration), ...parentKeyErrors(declaration)];
 
   const isFull = 'full' in windows;
   if (!isFull && hasDuplicates(windows.map(({ every }) => every))) {

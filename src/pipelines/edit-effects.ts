@@ -135,6 +135,7 @@ export const silverEffects = {
   rules: 'rebuild',
   columns: 'rebuild',
   key: 'rebuild',
+  parentKey: 'rebuild',
   newest: 'rebuild',
   ignore: 'rebuild',
   schema: 'rebuild',

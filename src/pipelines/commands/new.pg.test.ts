@@ -252,7 +252,7 @@ it.each([
     const { stdout } = await create(name, `${api.url}/payments`, '--print');
     expect(stdout).toContain("data_de_pagamento: { type: 'date'");
     expect(stdout).toContain("days_to_pay: { type: 'long'");
-    expect(stdout).toContain("valor_iof_total: { type: 'decimal(18,2)'");
+    expect(stdout).toContain("valor_iof_total: { type: 'decimal(18,4)'");
     expect(stdout).toContain("taxa: { type: 'decimal(18,6)' }");
   },
 );

@@ -9,8 +9,9 @@ import { databaseKind } from '../../shared/database-url.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import type { Pipeline } from '../definition/declaration.ts';
 import { openTransport } from '../extract/http.ts';
+import { childTables } from '../sample/child-tables.ts';
 import { personalAdvice } from '../sample/columns.ts';
-import { dateWindows, describeDates, proposedZone } from '../sample/date-windows.ts';
+import { describeDates, proposedZone } from '../sample/date-windows.ts';
 import { probeApi } from '../sample/probe.ts';
 import {
   definitionFor,
@@ -128,19 +129,25 @@ const proposeFrom = async (
   const transport = openTransport(Object.values(connectionsOf(context.config()).sources));
   return withOpened(Promise.resolve(transport), async ({ send }) => {
     const { path, ...probed } = await probeApi(send, request, context.signal);
-    return propose({
-      ...probed,
-      request: { ...request, path },
-      dates: dateWindows(path, options),
-    });
+    return propose({ ...probed, request: { ...request, path } }, options);
   });
 };
 
+const describeKey = ({ key, count, timeField }: Proposal): string => {
+  if (!key) {
+    return `${count === 1 ? 'one record shows no key' : 'no key was found'}: name the columns that identify a row in silver.key`;
+  }
+
+  const columns = key.map(({ name }) => name).join(', ');
+  return timeField === undefined
+    ? `key: ${columns}, unique in ${plainCount(count, 'record')}; check that it is unique in the whole list`
+    : `a series of ${plainCount(count, 'entry', 'entries')}: one row for each ${columns}`;
+};
+
 /** Says what was proposed, and what is left to do before the first run. */
-const describe = ({ request, paging, count, key, dates }: Proposal, env: NodeJS.ProcessEnv): string[] => {
-  const keyLine = key
-    ? `key: ${key.map(({ name }) => name).join(', ')}, unique in ${plainCount(count, 'record')}; check that it is unique in the whole list`
-    : 'no key was found: name the columns that identify a row in silver.key';
+const describe = (proposal: Proposal, env: NodeJS.ProcessEnv): string[] => {
+  const { request, paging, count, dates, timeField } = proposal;
+  const keyLine = describeKey(proposal);
   if (!request)
     return [keyLine, 'set its base and path, and check the pagination; with --from URL, Lastro does both'];
 
@@ -149,9 +156,10 @@ const describe = ({ request, paging, count, key, dates }: Proposal, env: NodeJS.
     /(key|token|secret|password|senha)$/i.test(name),
   );
   return [
-    paging
-      ? `pagination, tested on two pages: ${literal(paging.pagination)}`
-      : `no second page was found: check that the list has only ${plainCount(count, 'record')}`,
+    ...(paging ? [`pagination, tested on two pages: ${literal(paging.pagination)}`] : []),
+    ...(paging || timeField !== undefined
+      ? []
+      : [`no second page was found: check that the list has only ${plainCount(count, 'record')}`]),
     keyLine,
     ...(dates ? describeDates(dates) : []),
     ...unset.map(([variable]) => `credentials are not written to the file: set ${variable}, for workers too`),
@@ -187,9 +195,12 @@ const draft = async (
 
   const proposal = await proposeFrom(context, name, { from, header, keepDates });
   const advice = proposal.columns.flatMap((column) => personalAdvice(column.name, column.texts));
+  const children = childTables(name, proposal).map(
+    (child) => `gold.${child.name}: one row for each element of ${child.list}`,
+  );
   return {
     text: definitionFor(name, proposal),
-    notes: [...describe(proposal, context.env), ...advice, ...schedule],
+    notes: [...describe(proposal, context.env), ...children, ...advice, ...schedule],
     windows: proposedWindows(proposal),
   };
 };

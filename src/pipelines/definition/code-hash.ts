@@ -33,7 +33,8 @@ export const checkHash = (check: Check): string => hashDefinition(withoutSeverit
  * limit (`budget`) and minimum record count (`expects`) are excluded, so changing them triggers no rebuild.
  */
 export const silverHash = ({ silver, source, checks, zone }: Pipeline): string => {
-  const { budget: _budget, expects: _expects, partition: _partition, ...model } = silver;
+  const { budget: _budget, expects: _expects, partition: _partition, parentKey, ...rest } = silver;
+  const model = { ...rest, parentKey: parentKey || undefined };
   const quarantining = (checks ?? []).filter(({ onFail }) => onFail === 'quarantine').map(withoutSeverity);
   return hashDefinition({ model, records: source.records ?? null, quarantining, zone });
 };

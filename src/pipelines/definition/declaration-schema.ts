@@ -187,6 +187,7 @@ const silver = z.strictObject({
     .record(z.string(), column)
     .refine((all) => Object.keys(all).length > 0, 'expected at least one column'),
   key: someNames,
+  parentKey: z.union([someNames, z.literal(false)]).optional(),
   newest: names.optional(),
   ignore: names.optional(),
   schema: z.looseObject({}).optional(),

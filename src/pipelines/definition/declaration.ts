@@ -57,7 +57,10 @@ export type HttpSource = {
   readonly auth?: ClientCredentials;
   /** How the API paginates. Default: no pagination. */
   readonly pagination?: Pagination;
-  /** Path of the records in the response: `data.items`. Default: the root, a list or one record. */
+  /**
+   * Path of the records in the response: `data.items`. Default: the root, a list or one record. `rates.*` reads each
+   * member of a map as a record, and `daily.*[*]` reads parallel lists.
+   */
   readonly records?: string;
   /** Requests `path` once for each record of another list: `/orders/{slice.order}/items`. */
   readonly parent?: ParentRequest;
@@ -375,6 +378,11 @@ export type Silver = {
   readonly columns: Readonly<Record<string, SilverColumn>>;
   /** Columns that identify a row. */
   readonly key: readonly string[];
+  /**
+   * Columns that identify a row's parent, such as the order of an item. A parent that arrives again replaces all its
+   * rows. It is a record that `sql` unnests, or a request's slice. With false, such rows stay.
+   */
+  readonly parentKey?: readonly string[] | false;
   /**
    * Columns that order the versions of a key at the source, across responses and windows: the greatest wins.
    * Records of one response that differ but tie on these columns are quarantined. Default: the later window

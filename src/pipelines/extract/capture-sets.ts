@@ -269,6 +269,8 @@ export type IndexedCapture = {
   readonly rangeFrom: Date;
   readonly rangeTo: Date;
   readonly fetchedAt: Date;
+  /** The HTTP status, if there was one. */
+  readonly status?: number | null;
   readonly bodyHash: string;
   readonly bytes: number;
   readonly records: number;
@@ -281,7 +283,7 @@ export type IndexedCapture = {
 };
 
 const selectCaptures = `SELECT c.capture_id AS "captureId", c.set_id AS "setId", c.request, c.slice, c.range_from AS "rangeFrom",
-    c.range_to AS "rangeTo", c.fetched_at AS "fetchedAt", c.body_hash AS "bodyHash", c.bytes::float8 AS bytes,
+    c.range_to AS "rangeTo", c.fetched_at AS "fetchedAt", c.status, c.body_hash AS "bodyHash", c.bytes::float8 AS bytes,
     coalesce(c.records, 0) AS records, coalesce(c.same_as, c.capture_id) AS "bodyOf", coalesce(c.file, b.file) AS file
   FROM pipeline_captures c LEFT JOIN LATERAL (
     SELECT file FROM pipeline_captures WHERE capture_id = c.same_as AND file IS NOT NULL LIMIT 1) b ON true`;

@@ -2,10 +2,16 @@
 
 export type Member = { readonly path: string; readonly name: string; readonly value: unknown };
 
-/** Lists the members of a JSON object with their paths, outermost first, without descending into arrays. */
+/** Whether a name or value begins with a day or a month, as those of a series do. */
+export const isDated = (text: unknown): boolean =>
+  typeof text === 'string' && /^\d{4}-\d\d(-\d\d|$)/.test(text);
+
+/** Lists the members of a JSON object with their paths, outermost first, without descending into arrays or a series. */
 export const membersOf = (json: unknown, above = '', depth = 3): Member[] => {
   if (typeof json !== 'object' || json === null || Array.isArray(json) || depth === 0) return [];
-  const own = Object.entries(json).map(([name, value]) => ({ path: `${above}${name}`, name, value }));
+  const own = Object.entries(json)
+    .filter(([name]) => !isDated(name))
+    .map(([name, value]) => ({ path: `${above}${name}`, name, value }));
   return [...own, ...own.flatMap(({ path, value }) => membersOf(value, `${path}.`, depth - 1))];
 };
 

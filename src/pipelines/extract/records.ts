@@ -1,4 +1,6 @@
 import { isUtf8 } from 'node:buffer';
+import { isRecord } from '../../platform/columns/json.ts';
+import { entriesOf, seriesOf } from '../../platform/columns/series.ts';
 import { countedBodies } from '../definition/counted-bodies.ts';
 
 /**
@@ -18,14 +20,20 @@ export const at = (value: unknown, path: string): unknown => {
 
 /**
  * Returns a response's records: the list at `path`, or without a path the response itself (a list or a single
- * record).
+ * record). A path such as `rates.*` gives the entries of a series.
  * @throws Error if there is no list
  */
 export const listAt = (json: unknown, path: string | undefined): unknown[] => {
-  const found = path === undefined ? json : at(json, path);
+  const series = seriesOf(path);
+  const place = series ? series.path : path;
+  const found = place === undefined ? json : at(json, place);
   if (Array.isArray(found)) return found;
+  if (series && isRecord(found)) return entriesOf(series, found);
   if (path === undefined && typeof found === 'object' && found !== null) return [found];
-  const what = found === undefined ? 'nothing' : found === null ? 'null' : typeof found;
+
+  const ofObject = `an object; write '${path}.*' to read each member as a record, or '${path}.*[*]' for parallel lists`;
+  const what =
+    found === undefined ? 'nothing' : found === null ? 'null' : isRecord(found) ? ofObject : typeof found;
   throw new Error(`expected a list of records${path === undefined ? '' : ` at "${path}"`}, found ${what}`);
 };
 

@@ -1,5 +1,6 @@
 import { isRecord, plainNumber, valueText } from '../../platform/columns/json.ts';
 import { columnName, distinctNames } from '../../platform/columns/names.ts';
+import { keyField } from '../../platform/columns/series.ts';
 import { hasWord } from '../../platform/columns/vocabulary.ts';
 import { areMostlyCpfs } from '../../shared/cpf-mentions.ts';
 import { reservedColumns, type SilverColumn } from '../definition/declaration.ts';
@@ -9,6 +10,8 @@ export type SampleColumn = {
   readonly name: string;
   readonly column: SilverColumn;
   readonly path: string;
+  readonly segments: readonly string[];
+  readonly values: readonly unknown[];
   readonly texts: readonly (string | null)[];
 };
 
@@ -21,7 +24,7 @@ const maxDepth = 2;
 const fieldsOf = (
   objects: readonly unknown[],
   above: readonly string[],
-): { path: string; values: unknown[] }[] =>
+): { path: string; segments: string[]; values: unknown[] }[] =>
   [...new Set(objects.filter(isObject).flatMap(Object.keys))].flatMap((name) => {
     const path = [...above, name];
     const values = objects.map((each) =>
@@ -29,7 +32,7 @@ const fieldsOf = (
     );
     const isNested = path.length < maxDepth && values.every((value) => value == null || isObject(value));
     const nested = isNested && !name.includes('.') ? fieldsOf(values, path) : [];
-    return nested.length > 0 ? nested : [{ path: path.join('.'), values }];
+    return nested.length > 0 ? nested : [{ path: path.join('.'), segments: path, values }];
   });
 
 const namesTime = (name: string): boolean => hasWord(name.split('_').at(-1) ?? '', 'date', 'instant');
@@ -38,8 +41,9 @@ const decimalFor = (texts: readonly string[], isRate = false): SilverColumn => {
   const parts = texts.map((text) => text.replace('-', '').split('.'));
   const widest = (at: number): number =>
     parts.reduce((most, each) => Math.max(most, each[at]?.length ?? 0), 0);
-  // JSON numbers omit trailing zeros, so a sample may show fewer decimal places than later records have.
-  const scale = widest(1) <= 2 && !isRate ? 2 : Math.max(6, widest(1));
+  // Later records may have more decimal places than the sample, as a fee of 0.125 has.
+  const wanted = Math.max(isRate ? 6 : 4, widest(1) + 2);
+  const scale = Math.max(widest(1), Math.min(wanted, 38 - widest(0)));
   const digits = widest(0) + scale;
   if (digits > 38 || texts.some((text) => /e/i.test(text))) return { type: 'string' };
   return { type: `decimal(${digits <= 16 ? 18 : 38},${scale})` };
@@ -98,11 +102,11 @@ export const proposedNames = (fields: readonly string[]): string[] => {
 /** A column for each field of the records, with a type that holds every value of the sample unchanged. */
 export const sampleColumns = (records: readonly unknown[]): SampleColumn[] => {
   const fields = fieldsOf(records, []);
-  const names = proposedNames(fields.map(({ path }) => path));
-  return fields.map(({ path, values }, at) => {
+  const names = proposedNames(fields.map(({ path }) => (path === keyField ? 'date' : path)));
+  return fields.map(({ path, segments, values }, at) => {
     const name = names[at] ?? path;
     const column = { ...typeOf(name, values), ...(name === path ? {} : { from: path }) };
-    return { name, path, column, texts: values.map((value) => valueText(value).text) };
+    return { name, path, segments, values, column, texts: values.map((value) => valueText(value).text) };
   });
 };
 

@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest';
 import { dateWindows, describeDates } from './date-windows.ts';
 
+const incremental = { field: 'updated_at' };
+
 it.each([
   ['dataInicial=10/12/2026&dataFinal=29/12/2026', '2026-12-10', '{from:dd/MM/yyyy} {last:dd/MM/yyyy}'],
   ['created[gte]=1704110400&created[lt]=1704196800', '2024-01-01', '{from:epoch} {to:epoch}'],
@@ -12,11 +14,12 @@ it.each([
     '2026-12-01',
     "'{from:MM-dd-yyyy}' '{last:MM-dd-yyyy}'",
   ],
-  ['updated_after=2026-01-05T00:00:00Z', '2026-01-05', '{from:iso}'],
-  ['since=2026-01-05T00:00:00Z', '2026-01-05', '{from:iso}'],
+  ['updated_after=2026-01-05T00:00:00Z', '2026-01-05', '{since:iso}'],
+  ['since=2026-01-05T00:00:00Z', '2026-01-05', '{since:iso}'],
+  ['start_time=1704110400', '2024-01-01', '{since:epoch}'],
   ['min_id=1704110400&max_id=1704196800', undefined, ''],
 ])('?%s gives windows from %s', (search, from, placeholders) => {
-  const { query, cadence, fixed } = dateWindows(`/list?${search}`);
+  const { query, cadence, fixed } = dateWindows(`/list?${search}`, { incremental });
 
   expect([cadence?.from, Object.values(query).join(' '), fixed]).toEqual([from, placeholders, []]);
 });
@@ -31,7 +34,7 @@ it.each([
   ['/api/rates/2026-10/all', ['the path']],
   ['/rates/2026-01-05', ['the path']],
 ])('the dates of %s are reported as fixed', (path, fixed) => {
-  expect(dateWindows(path)).toEqual({ query: {}, cadence: undefined, fixed });
+  expect(dateWindows(path, { incremental })).toEqual({ query: {}, cadence: undefined, fixed });
 });
 
 it.each([

@@ -1,6 +1,6 @@
 /** Turns the dates in a sample's URL, such as `?dataInicial=10/12/2026&dataFinal=29/12/2026`, into daily windows. */
 import { snakeCase } from '../../platform/columns/names.ts';
-import type { Cadence } from '../definition/declaration.ts';
+import type { Cadence, Incremental } from '../definition/declaration.ts';
 import { formatInstant } from '../definition/url-template.ts';
 import { parametersOf } from './request.ts';
 
@@ -8,6 +8,8 @@ export type DateWindows = {
   /** The query parameters that change with each date window, mapped to their placeholders. */
   readonly query: Readonly<Record<string, string>>;
   readonly cadence: Cadence | undefined;
+  /** Set if the URL's only date became `{since}`. */
+  readonly incremental?: Incremental;
   /** The parts of the URL (query parameters or the path) with a date that stays the same in every run. */
   readonly fixed: readonly string[];
 };
@@ -28,6 +30,8 @@ const inclusiveWords = /^(lte|le|final|fim|ate)$/;
 /** The end dates of Open Finance Brasil, which include their day. */
 const inclusiveNames = /^to(Booking|Transaction|Due)Date$/;
 const changeWords = /^(updated?|modified|changed|atualiza\w+|altera\w+)$/;
+
+const timeWords = /^(date|data|time|stamp|at|em)$/;
 
 const wordsOf = (name: string): string[] =>
   snakeCase(name.replace(/\W/g, '_'))
@@ -87,19 +91,35 @@ const hasTime = (format: string): boolean => /iso|epoch|HH/.test(format);
 const placeholderOf = (bound: string, { format, quote }: DateParameter): string =>
   `${quote}{${bound}:${format}}${quote}`;
 
-const windowsOf = (dates: readonly DateParameter[]): Omit<DateWindows, 'fixed'> | undefined => {
+/**
+ * Advances a start date that has no end, unless it filters by something else than the time of change. Advancing
+ * `created_since` would miss later changes to older records.
+ */
+const sinceOf = (
+  start: DateParameter,
+  incremental: Incremental | undefined,
+): Omit<DateWindows, 'fixed'> | undefined => {
+  const namesSubject = start.words.some((word) => !startWords.test(word) && !timeWords.test(word));
+  if (!incremental || (namesSubject && !hasWord(start.words, changeWords))) {
+    return undefined;
+  }
+
+  const query = { [start.name]: placeholderOf('since', start) };
+  return { query, cadence: { every: 'day', from: start.day }, incremental };
+};
+
+const windowsOf = (
+  dates: readonly DateParameter[],
+  incremental: Incremental | undefined,
+): Omit<DateWindows, 'fixed'> | undefined => {
   const ends = dates.filter(({ words }) => hasWord(words, endWords));
   const starts = dates.filter((date) => hasWord(date.words, startWords) && !ends.includes(date));
   const [[start], [end]] = [starts, ends];
   if (!start || starts.length > 1 || ends.length > 1) return undefined;
+  if (!end) return sinceOf(start, incremental);
 
   const query = { [start.name]: placeholderOf('from', start) };
   const cadence = { every: 'day', from: start.day, lookback: 3 } as const;
-  // With no end date, advance the start date only if it filters by update time, like `updated_since`. Advancing a
-  // filter like `created_since` would miss later changes to older records.
-  const isByUpdateTime = start.name === 'since' || hasWord(start.words, changeWords);
-  if (!end) return isByUpdateTime ? { query, cadence } : undefined;
-
   const areArguments = start.quote !== '' && subjectOf(end).startsWith(subjectOf(start));
   if (subjectOf(start) !== subjectOf(end) && !areArguments) return undefined;
 
@@ -120,7 +140,11 @@ const containsDate = (text: string): boolean =>
 /** A month that names an API's version, as in Shopify's `/admin/api/2026-10/orders.json`. */
 const apiVersion = /\/(api|versions?)\/\d{4}-\d\d\//;
 
-export const dateWindows = (path: string, { keepDates = false } = {}): DateWindows => {
+/** @param incremental the field of the records that `{since}` could follow */
+export const dateWindows = (
+  path: string,
+  { keepDates = false, incremental }: { keepDates?: boolean; incremental?: Incremental | undefined } = {},
+): DateWindows => {
   const parameters = parametersOf(path);
   const order = orderOf(parameters);
   const candidates = [...parameters].filter(([name]) => !/version/i.test(name));
@@ -132,13 +156,13 @@ export const dateWindows = (path: string, { keepDates = false } = {}): DateWindo
       : [];
   });
 
-  const { query = {}, cadence } = windowsOf(keepDates ? [] : dates) ?? {};
+  const { query = {}, cadence, ...since } = windowsOf(keepDates ? [] : dates, incremental) ?? {};
   const fixed = candidates
     .filter(([name, value]) => containsDate(value) || dates.some((date) => date.name === name))
     .map(([name]) => name)
     .filter((name) => !Object.hasOwn(query, name));
   const isPathDated = containsDate(path.replace(/\?.*/, '').replace(apiVersion, '/').replaceAll('%27', "'"));
-  return { query, cadence, fixed: isPathDated ? ['the path', ...fixed] : fixed };
+  return { query, cadence, ...since, fixed: isPathDated ? ['the path', ...fixed] : fixed };
 };
 
 const describeEnd = ([name, value]: [string, string]): string[] => {
@@ -155,9 +179,14 @@ const describeEnd = ([name, value]: [string, string]): string[] => {
 };
 
 /** Tells the user which of the URL's dates became daily windows, and which stay the same in every run. */
-export const describeDates = ({ query, cadence, fixed }: DateWindows): string[] => {
+export const describeDates = ({ query, cadence, incremental, fixed }: DateWindows): string[] => {
   const lines: string[] = [];
-  if (cadence)
+  if (incremental)
+    lines.push(
+      `each run requests the changes since the last one: check that ${Object.keys(query).join()} filters by ${incremental.field}`,
+      "to request the URL's date each time instead, pass --keep-dates",
+    );
+  else if (cadence)
     lines.push(
       `windows: each day from ${cadence.from} on, requested through ${Object.keys(query).join(' and ')}`,
       ...Object.entries(query).flatMap(describeEnd),

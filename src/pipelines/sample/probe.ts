@@ -186,7 +186,7 @@ export const probeApi = async (
   send: Transport,
   request: SampleRequest,
   signal: AbortSignal,
-): Promise<Pick<Sample, 'records' | 'rows'> & { path: string; paging: Paging | undefined }> => {
+): Promise<Pick<Sample, 'records' | 'timeField' | 'rows'> & { path: string; paging: Paging | undefined }> => {
   const { origin } = request;
   const address = `${origin}${request.path.replace(/\?.*/, '')}`;
   const read = openRead(send, request, signal);
@@ -200,16 +200,25 @@ export const probeApi = async (
     throw new ExpectedError(`--from: cannot read ${address}: ${capture.detail}; ${advice}`, 1);
   }
   const sample = parseSample(address, capture.body, capture.headers);
-  const { records, rows } = sample;
+  const { records, timeField, rows } = sample;
 
   const more = signOfMore(sample);
+  if (timeField !== undefined && more === undefined)
+    return { path, records, timeField, rows, paging: undefined };
+
   const maySplit = more === undefined && rows.length > 1;
 
   // A lone object is no page of a list, although a timing or a request id makes each response differ.
   const isLoneRecord = more === undefined && records === undefined && !isListBody(capture.body);
   const found = isLoneRecord ? undefined : await findPaging(read, path, sample);
   if (found)
-    return { path, records, paging: found.paging, rows: await sampleFurther(read, path, sample, found) };
+    return {
+      path,
+      records,
+      timeField,
+      paging: found.paging,
+      rows: await sampleFurther(read, path, sample, found),
+    };
 
   const split = maySplit ? await findWithSmallerPages(read, path, sample) : undefined;
   if (more === undefined) return { path, records, rows: split?.rows ?? rows, paging: split?.paging };

@@ -30,9 +30,9 @@ it('a pipeline generated from a sample response gets column types that hold ever
   expect(silver.columns).toEqual({
     id: { type: 'long' },
     cpf: { type: 'string' },
-    value: { type: 'decimal(18,2)' },
+    value: { type: 'decimal(18,4)' },
     rate: { type: 'decimal(18,6)' },
-    fee: { type: 'decimal(18,2)' },
+    fee: { type: 'decimal(18,4)' },
     paid: { type: 'boolean' },
     due_date: { type: 'date', from: 'dueDate' },
     created: { type: 'timestamptz', format: 'epoch' },
@@ -73,6 +73,12 @@ it('a pipeline generated from a sample is keyed by two columns if no single colu
   );
   expect((await proposed(rates)).silver.key).toEqual(['currency', 'day']);
   await expect(proposed([{ a: 1 }, { a: 1 }])).rejects.toThrow('silver.key: expected at least one column');
+});
+
+it('proposes no key from a single record', async () => {
+  await expect(proposed({ base: 'EUR', amount: 1 })).rejects.toThrow(
+    'silver.key: expected at least one column',
+  );
 });
 
 it.each([

@@ -5,11 +5,14 @@ import { messageOf } from '../../shared/errors.ts';
 import { type Member, membersOf } from '../extract/envelope.ts';
 import { listAt, textOf } from '../extract/records.ts';
 import { isObject, sampleColumns, sampleKey } from './columns.ts';
+import { findSeries } from './series.ts';
 
 /** One response of an API. */
 export type Sample = {
   /** The path of the records, or undefined if the response is itself the list or the only record. */
   readonly records: string | undefined;
+  /** If the records are the entries of a series: the field that has their date or time. */
+  readonly timeField?: string;
   /** The records, with their numbers as they were written. */
   readonly rows: readonly unknown[];
   /** The paths of the fields that tell the records apart. */
@@ -22,7 +25,7 @@ const usualList = /^(data|items|results|records|value|content|dados|itens|result
 
 const isList = (value: unknown): value is unknown[] => Array.isArray(value) && value.every(isObject);
 
-const locateRecords = (json: unknown): Pick<Sample, 'records' | 'envelope'> => {
+const locateRecords = (json: unknown): Pick<Sample, 'records' | 'timeField' | 'envelope'> => {
   // Some APIs answer with a pair: the paging fields, then the records.
   if (Array.isArray(json) && json.length === 2 && isObject(json[0]) && isList(json[1]))
     return { records: '1', envelope: membersOf(json[0], '0.') };
@@ -31,10 +34,15 @@ const locateRecords = (json: unknown): Pick<Sample, 'records' | 'envelope'> => {
   const lists = members.flatMap(({ value, ...member }) =>
     isList(value) && member.name !== 'links' ? [{ ...member, length: value.length }] : [],
   );
+  const usual = lists.find(({ name }) => usualList.test(name));
+  const [longest] = lists.toSorted((a, b) => b.length - a.length);
+
+  const series = usual ? undefined : findSeries(json);
+  if (series && series.length >= (longest?.length ?? 0))
+    return { records: series.records, timeField: series.timeField, envelope: members };
+
   // An object with an id of its own is one record, whatever lists it contains.
-  const list =
-    lists.find(({ name }) => usualList.test(name)) ??
-    (isObject(json) && 'id' in json ? undefined : lists.toSorted((a, b) => b.length - a.length)[0]);
+  const list = usual ?? (isObject(json) && 'id' in json ? undefined : longest);
   return { records: list?.path, envelope: list ? members : [] };
 };
 

@@ -10,6 +10,7 @@ import { sumOf } from '../../shared/sum.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { layoutHash, silverHash } from '../definition/code-hash.ts';
 import type { Pipeline, Slice } from '../definition/declaration.ts';
+import { parentKeyOf, requestsPeriod } from '../definition/parent-key.ts';
 import { isDeclaredSlice, readsFullLists, requestsOf, returnsChanges } from '../definition/windows.ts';
 import { PipelineError } from '../errors.ts';
 import {
@@ -397,7 +398,7 @@ const saysNothingNew = async (
 };
 
 /**
- * Whether a full list lacks pages that an earlier list had. If the next page is announced only in an HTTP
+ * Whether a full list, or a parent's list of rows, may lack pages that an earlier one had. If the next page is announced only in an HTTP
  * header, the list can lose pages while the remaining bodies stay identical.
  */
 const lacksPages = async (
@@ -406,7 +407,8 @@ const lacksPages = async (
   waiting: readonly CaptureSet[],
   state: SilverState | undefined,
 ): Promise<boolean> => {
-  if (!readsFullLists(pipeline) || waiting.length === 0) return false;
+  if (waiting.length === 0) return false;
+  if (!readsFullLists(pipeline)) return parentKeyOf(pipeline) !== undefined && !requestsPeriod(pipeline);
   const found = await pool.query(
     `SELECT request_hash FROM pipeline_sets s JOIN pipeline_captures USING (set_id)
      WHERE s.pipeline = $1 AND state = 'merged' AND refused IS NULL AND records > 0 AND set_id = (

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { cpfPattern } from '../../../shared/cpf-mentions.ts';
-import { withoutRecords } from './responses.ts';
+import { editResponse, textAt, withoutRecords } from './responses.ts';
 
 const cpf = '01234567890';
 
@@ -18,4 +18,21 @@ it('cpfPattern matches a CPF in its usual formats, but not inside a longer numbe
   const spellings = [cpf, 'CPF 012.345.678-90.', '012 345 678 90', '012345678/90', `000${cpf}`, '1234567890'];
   expect(spellings.filter((text) => !finds(text))).toEqual([]);
   expect([`9${cpf}`, `${cpf}1`, 'R$ 1234567890 pagos'].filter(finds)).toEqual([]);
+});
+
+it.each([
+  [
+    'days.*',
+    { days: { '2027-01-04': { cpf: '1' }, '2027-01-05': { cpf: '2' } } },
+    { $key: '2027-01-05', cpf: '2' },
+  ],
+  [
+    'days.*[*]',
+    { days: { time: ['2027-01-04', '2027-01-05'], cpf: ['1', '2'] } },
+    { time: '2027-01-05', cpf: '2' },
+  ],
+])('removes an entry of the series %s, and leaves the others as a list', (records, response, kept) => {
+  const body = editResponse(JSON.stringify(response), records, (record) => textAt(record, 'cpf') === '1');
+
+  expect(JSON.parse(body ?? '')).toEqual({ days: [kept] });
 });

@@ -1,5 +1,6 @@
 import { blobValue } from '@duckdb/node-api';
 import { isRecord, jsonText, parseExact, valueText } from '../../../platform/columns/json.ts';
+import { entriesOf, type Series, seriesOf } from '../../../platform/columns/series.ts';
 import type { DuckSession } from '../../../platform/duckdb/session.ts';
 import { cpfPattern } from '../../../shared/cpf-mentions.ts';
 import type { SourceLayout } from '../../iceberg/governance.ts';
@@ -25,16 +26,37 @@ export const textAt = (record: unknown, path: string): string | null => valueTex
 export const subjectText = (record: unknown, { field, fallbacks = [] }: Subject): string | null =>
   fallbacks.reduce((text, path) => text ?? textAt(record, path), textAt(record, field));
 
+/** Returns a response with a list of the series' entries in the series' place. A pipeline reads the same records from it. */
+const withSeriesAsList = (parsed: unknown, series: Series): unknown => {
+  const object = series.path === undefined ? parsed : valueAt(parsed, series.path);
+  if (!isRecord(object) || Array.isArray(object)) return parsed;
+
+  const replace = (value: unknown): unknown => {
+    if (value === object) return entriesOf(series, object);
+    if (!isRecord(value)) return value;
+    return Array.isArray(value)
+      ? value.map(replace)
+      : Object.fromEntries(Object.entries(value).map(([name, member]) => [name, replace(member)]));
+  };
+
+  try {
+    return replace(parsed);
+  } catch {
+    // Bronze also keeps refused responses, which may have no series.
+    return parsed;
+  }
+};
+
 /**
  * Returns a JSON response without the records that match `isRemoved`, or undefined if none match.
- * @param records the path of the response's list of records. If the top-level object itself matches, only
+ * @param path the path of the response's records. If the top-level object itself matches, only
  * this list is kept.
  * @param isRemoved may instead change the record, and return `edited`. `isListed` is false for the records' parts
  * and their envelope.
  */
 export const editResponse = (
   body: string,
-  records: string | undefined,
+  path: string | undefined,
   isRemoved: (record: unknown, isListed: boolean) => boolean | 'edited',
 ): string | undefined => {
   let parsed: unknown;
@@ -45,6 +67,10 @@ export const editResponse = (
     // erasure reports it.
     return undefined;
   }
+
+  const series = seriesOf(path);
+  const records = series ? series.path : path;
+  if (series) parsed = withSeriesAsList(parsed, series);
 
   const list = records === undefined ? parsed : valueAt(parsed, records);
   let isChanged = false;

@@ -10,6 +10,8 @@ import { removeDuplicates } from '../2-select/duplicates.ts';
 import type { Lines, SilverDeps } from '../2-select/lines.ts';
 import { type OrderedLines, orderLines } from '../2-select/order/order-lines.ts';
 import { newestOf } from '../2-select/order/rules.ts';
+import { findParents, requireParentKey } from '../2-select/parents/parents.ts';
+import { replaceRowsOfParents, type SelectedLines } from '../2-select/parents/replace-rows.ts';
 import { guardSnapshot, recordsOfRemovedSlices } from '../changes/snapshot-diff.ts';
 import { count, list, rejectedSql } from '../workspace.ts';
 import type { Merge, MergeCounts } from './merge.ts';
@@ -43,6 +45,23 @@ export type MergedSilver = Omit<Merge, 'counts'> &
     readonly deletions: OrderedLines['deletions'];
   };
 
+const selectLines = async (
+  deps: SilverDeps,
+  pipeline: Pipeline,
+  read: Lines,
+  scope: MergeScope,
+): Promise<SelectedLines> => {
+  const parents = await findParents(pipeline, read.columns);
+  if (parents) {
+    return replaceRowsOfParents(deps, pipeline, parents, { ...scope, read });
+  }
+
+  await requireParentKey(deps.session, pipeline, read.lines);
+  const distinct = await removeDuplicates(deps.session, pipeline, read);
+  const ordered = await orderLines(deps, pipeline, { ...read, ...distinct }, scope);
+  return { lines: read.lines, hasDistinctKeys: read.hasDistinctKeys, ...distinct, ...ordered };
+};
+
 /**
  * Step 3: computes the row versions from all captured responses (`rebuild`), or from the new responses on top
  * of silver. Call it after the quality checks have quarantined their failing rows.
@@ -56,15 +75,10 @@ export const mergeLines = async (
   { sets, rebuild, reshape = false }: MergeScope,
 ): Promise<MergedSilver> => {
   const { session, lake } = deps;
-  const { lines, emptied, captures, faults, columns } = read;
+  const { emptied, captures, faults, columns } = read;
   const { windows } = pipeline;
-  const { duplicates, repeatedKeys } = await removeDuplicates(session, pipeline, read);
-  const { ordered, deletions } = await orderLines(
-    deps,
-    pipeline,
-    { ...read, repeatedKeys },
-    { sets, rebuild },
-  );
+  const selected = await selectLines(deps, pipeline, read, { sets, rebuild });
+  const { lines, duplicates, repeatedKeys, deletions } = selected;
   const lists = sets.filter((set) => isFullList(pipeline, set));
   const listed = lists.length > 0 ? await findAbsences(session, pipeline, read, lists) : undefined;
   const absences = emptied ? await findEmptied(session, pipeline, { lines, emptied }) : listed?.absences;
@@ -73,7 +87,7 @@ export const mergeLines = async (
     `(${rejectedSql(faults)}) JOIN ${captures} ON response = _registro // ${recordsPerResponse}`,
   );
 
-  const input = { ...read, repeatedKeys, ordered, absences, rebuild, reshape };
+  const input = { ...read, ...selected, absences, rebuild, reshape };
   const table = lake.cluster && (await findTable(lake, silverTable(pipeline.name)));
   // Columns whose values the engine would alter force a merge in DuckDB, and Athena keeps only milliseconds.
   // `valido_desde` is exempt: it comes from this process's clock, which has no finer precision.

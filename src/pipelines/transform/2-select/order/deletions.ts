@@ -34,13 +34,13 @@ const bucketSql = (key: readonly string[]): string =>
  */
 export const findDeletions = async (
   { connection }: DuckSession,
-  { silver }: Pipeline,
+  key: readonly string[],
   { selected, typed }: { readonly selected: string; readonly typed: string },
 ): Promise<DeletionIndex['captures']> => {
   const rows = await allRows(
     connection,
     `SELECT _set, captura_id, list(DISTINCT bucket) AS buckets FROM (
-       SELECT _set, captura_id, ${bucketSql(silver.key)} AS bucket FROM ${selected} WHERE _deletes
+       SELECT _set, captura_id, ${bucketSql(key)} AS bucket FROM ${selected} WHERE _deletes
        UNION ALL SELECT _set, captura_id, ${everyKey} FROM ${typed} WHERE _outcome = 'truncate') GROUP BY ALL`,
   );
   return rows.map((row) => ({
@@ -58,10 +58,11 @@ export const deletingCaptures = async (
   { pool, session }: { readonly pool: Db; readonly session: DuckSession },
   pipeline: Pipeline,
   lines: string,
+  key: readonly string[] = pipeline.silver.key,
 ): Promise<{ captureIds: string[]; unindexed: string[] }> => {
   const found = await allRows(
     session.connection,
-    `SELECT DISTINCT ${bucketSql(pipeline.silver.key)} AS bucket FROM ${lines} LIMIT ${maxBuckets + 1}`,
+    `SELECT DISTINCT ${bucketSql(key)} AS bucket FROM ${lines} LIMIT ${maxBuckets + 1}`,
   );
   const buckets = found.length > maxBuckets ? null : [everyKey, ...found.map(({ bucket }) => Number(bucket))];
   const captures = await pool.query<{ id: string }>(

@@ -4,7 +4,7 @@ import type { DuckSession } from '../../../../platform/duckdb/session.ts';
 import type { Db } from '../../../../platform/postgres/pool.ts';
 import type { Pipeline } from '../../../definition/declaration.ts';
 import type { IndexedCapture } from '../../../extract/capture-sets.ts';
-import { typeRecords } from '../../1-type/type-records.ts';
+import { type Typed, typeRecords } from '../../1-type/type-records.ts';
 import { fill, list, openStage, view } from '../../workspace.ts';
 import { conflictsSql } from '../duplicates.ts';
 import { type SilverDeps, selectRows, storedColumns } from '../lines.ts';
@@ -19,6 +19,23 @@ const valuesOf = (pipeline: Pipeline): string[] => [
   ...new Set([...pipeline.silver.key, ...newestOf(pipeline)]),
 ];
 
+/** Returns a relation with the time range that was requested for each response. */
+export const stageRanges = async (
+  session: DuckSession,
+  name: string,
+  captures: readonly IndexedCapture[],
+): Promise<string> => {
+  const stage = await openStage(session, name, [
+    ['captura_id', VARCHAR],
+    ['_set', VARCHAR],
+    ['_from', BIGINT],
+    ['_to', BIGINT],
+  ]);
+  for (const { captureId, setId, rangeFrom, rangeTo } of captures)
+    stage.add([captureId, setId, BigInt(rangeFrom.getTime()), BigInt(rangeTo.getTime())]);
+  return stage.close();
+};
+
 /**
  * Returns a SELECT of one event (an observation of a key) for each incoming row, with the time range that was
  * requested for its response.
@@ -28,16 +45,9 @@ export const lineEvents = async (
   pipeline: Pipeline,
   { name, lines, captures }: { name: string; lines: string; captures: readonly IndexedCapture[] },
 ): Promise<string> => {
-  const stage = await openStage(session, `${name}_ranges`, [
-    ['captura_id', VARCHAR],
-    ['_set', VARCHAR],
-    ['_from', BIGINT],
-    ['_to', BIGINT],
-  ]);
-  for (const { captureId, setId, rangeFrom, rangeTo } of captures)
-    stage.add([captureId, setId, BigInt(rangeFrom.getTime()), BigInt(rangeTo.getTime())]);
+  const ranges = await stageRanges(session, `${name}_ranges`, captures);
   return `SELECT ${list(valuesOf(pipeline))}, CASE WHEN _deletes THEN '' ELSE hash_linha END AS _mark, _seen_at, posicao, _set, _from, _to, _line
-    FROM ${lines} JOIN ${stage.close()} USING (captura_id, _set)`;
+    FROM ${lines} JOIN ${ranges} USING (captura_id, _set)`;
 };
 
 /**
@@ -58,17 +68,13 @@ export const storedEvents = async (
   return await fill(deps.session, name, select);
 };
 
-/**
- * Parses already merged responses again, to recover their records and deletions for the incoming rows' keys.
- * Nothing is quarantined or counted.
- */
-export const mergedEvents = async (
+/** Parses already merged responses again, into relations whose names begin with `name`. Nothing is quarantined or counted. */
+export const readMerged = async (
   deps: SilverDeps,
   pipeline: Pipeline,
-  { name, captures, lines }: { name: string; captures: readonly IndexedCapture[]; lines: string },
-): Promise<{ events: string; selected: string; typed: string }> => {
+  { name, captures }: { name: string; captures: readonly IndexedCapture[] },
+): Promise<Typed & { readonly selected: string }> => {
   const { session } = deps;
-  const { key, newest = [] } = pipeline.silver;
   const { known, table } = await storedColumns(deps, pipeline);
   // Allow missing fields: the contract was already enforced when these responses were merged, and a subset of
   // them may lack a field that the others have.
@@ -81,13 +87,25 @@ export const mergedEvents = async (
     prefix: `${name}_`,
   });
   const selected = await view(session, `${name}_lines`, (await selectRows(session, pipeline, typed)).select);
+  return { ...typed, selected };
+};
+
+/** Recovers from merged responses their records and deletions for the incoming rows' keys. */
+export const mergedEvents = async (
+  deps: SilverDeps,
+  pipeline: Pipeline,
+  { name, captures, lines }: { name: string; captures: readonly IndexedCapture[]; lines: string },
+): Promise<{ events: string; selected: string; typed: string }> => {
+  const { session } = deps;
+  const { key, newest = [] } = pipeline.silver;
+  const { selected, typed } = await readMerged(deps, pipeline, { name, captures });
   const relevant = `(SELECT * FROM ${selected} SEMI JOIN ${lines} USING (${list(key)}))`;
   const taken = `(SELECT * FROM ${relevant} WHERE _registro NOT IN (${conflictsSql(relevant, key, newest)}))`;
   const events = await lineEvents(session, pipeline, { name, lines: taken, captures });
   return {
     events: await fill(session, name, `SELECT * EXCLUDE (_line) FROM (${events})`),
     selected,
-    typed: typed.typed,
+    typed,
   };
 };
 

@@ -68,7 +68,7 @@ export const orderLines = async (
   const deletions = isIndexed
     ? {
         setIds: [...sets.map(({ setId }) => setId), ...(stored?.deletions.setIds ?? [])],
-        captures: [...(await findDeletions(session, pipeline, read)), ...(stored?.deletions.captures ?? [])],
+        captures: [...(await findDeletions(session, key, read)), ...(stored?.deletions.captures ?? [])],
       }
     : undefined;
   const hasKnown = later.length > 0 || (stored?.events.length ?? 0) > 0;
@@ -135,7 +135,7 @@ const findStored = async (
          WHERE t._outcome = 'truncate' AND (${list(newest, 'l')}) < (${list(newest, 't')}))`,
     );
   }
-  const found = setIds.length > 0 ? await findDeletions(deps.session, pipeline, merged) : [];
+  const found = setIds.length > 0 ? await findDeletions(deps.session, pipeline.silver.key, merged) : [];
   return { events: [...events, merged.events], deletions: { setIds, captures: found } };
 };
 

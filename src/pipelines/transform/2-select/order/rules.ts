@@ -1,15 +1,19 @@
 import { quoteName } from '../../../../platform/duckdb/session.ts';
 import type { Pipeline } from '../../../definition/declaration.ts';
+import { parentKeyOf } from '../../../definition/parent-key.ts';
 import { hasPlaceholder } from '../../../definition/url-template.ts';
 import type { CaptureSet } from '../../../extract/capture-sets.ts';
 import { list } from '../../workspace.ts';
 
 /**
  * The version columns (`silver.newest`), which order a key's versions across responses. Empty for a source
- * that is a log, whose versions already arrive in order.
+ * that is a log, whose versions already arrive in order, and for rows that follow the order of their parents.
  */
-export const newestOf = ({ silver, source }: Pipeline): readonly string[] =>
-  source.kind === 'custom' && source.inOrder ? [] : (silver.newest ?? []);
+export const newestOf = (pipeline: Pipeline): readonly string[] => {
+  const { silver, source } = pipeline;
+  const isLog = source.kind === 'custom' && source.inOrder;
+  return isLog || parentKeyOf(pipeline) ? [] : (silver.newest ?? []);
+};
 
 /**
  * Whether responses describe the time range that was requested. False for a source that resumes from a saved
