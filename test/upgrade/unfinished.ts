@@ -151,7 +151,11 @@ const checkOrders = async (lastro: Lastro, check: Check, work: Work, version: Ve
       const lacksPower =
         ['0.1.0', '0.2.0', '0.3.0'].includes(version) &&
         request.guarantors?.some(({ type }) => type === 'company');
-      const expected = lacksPower ? 'no_rule' : (expect.failureReason ?? null);
+      // The `people` service of 0.1.0's sandbox has only representatives, and an individual must be on record.
+      const isUnknown =
+        version === '0.1.0' && expect.verdict === 'quorum' && request.requester.type === 'person';
+      const expected =
+        (lacksPower && 'no_rule') || (isUnknown && 'person_unknown') || (expect.failureReason ?? null);
       assert.equal((await lastro.decided(keys[index])).failureReason, expected, name);
     }
   });
