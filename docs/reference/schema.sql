@@ -200,6 +200,7 @@ CREATE TABLE archive_batches (
   detail jsonb,
   mapping_hash text,
   table_key jsonb,
+  moved_to jsonb NOT NULL DEFAULT '[]'::jsonb,
   PRIMARY KEY (batch_id),
   FOREIGN KEY (interval_id) REFERENCES intervals(id),
   FOREIGN KEY (run_id) REFERENCES runs(run_id),
@@ -241,6 +242,8 @@ CREATE TABLE archive_receipts (
   outcome text NOT NULL DEFAULT 'pending'::text,
   outcome_at timestamp with time zone,
   removed_bytes bigint,
+  moved_area_id text,
+  moved_month date,
   PRIMARY KEY (batch_id, "position"),
   FOREIGN KEY (batch_id) REFERENCES archive_batches(batch_id),
   CHECK ((ordem_id IS NULL) = (outcome = 'erased'::text) AND (ordem_id IS NULL) = (salt IS NULL) AND (ordem_id IS NULL) = (version_hash IS NULL)),
@@ -1771,6 +1774,7 @@ CREATE TABLE relatorios_programados (
   proximo timestamp with time zone NOT NULL,
   ate timestamp with time zone NOT NULL,
   falha text,
+  cobre_anterior boolean NOT NULL DEFAULT false,
   PRIMARY KEY (programa_id),
   CHECK (cada = ANY (ARRAY['day'::text, 'week'::text, 'month'::text]))
 );

@@ -16,13 +16,25 @@ export { isClient } from './erasure/client-id.ts';
 export { copyPurger } from './erasure/copies.ts';
 export { hasRemainingData, otherCopiesText } from './erasure/outcome.ts';
 export { changeArea, unprotectedText } from './erasure/retention.ts';
+export {
+  type IdKind,
+  type IdKinds,
+  idKindsOf,
+  maskShortCpfs,
+  type Parties,
+  shortCpfPattern,
+  spellingsOf,
+} from './items/party-ids.ts';
 export type { OrderRow } from './items/row-codec.ts';
 export { archivedAmong, archivedOrder } from './journal/versions.ts';
 export { deskKeySql, deskKeysProperty } from './mapping/desk-key.ts';
-export { readMapping, readMappingFile } from './mapping/mapping.ts';
+export { readMapping } from './mapping/mapping.ts';
 export { mappingWarnings } from './mapping/mapping-file.ts';
+export { signedAtAttribute } from './mapping/participants.ts';
 export type { ArchiveReconciled } from './reconcile/reconcile.ts';
+export { currentFirstSql, isCurrentSql, updateTimeSql } from './table/current-version.ts';
 export { findArchivedOrders } from './table/find-orders.ts';
+export { archiveKinds } from './table/id-kinds.ts';
 export {
   findOrderFiles,
   maxLookupKeys,
@@ -32,7 +44,14 @@ export {
   refreshOrderLookup,
   searchOrderFiles,
 } from './table/lookup-index.ts';
-export { listedOutdated, outdatedKeysSql, stageVersions, versionKeySql } from './table/outdated-versions.ts';
+export {
+  listedOutdated,
+  outdatedKeysSql,
+  stageRepeatedVersions,
+  stageVersions,
+  versionColumnsSql,
+  versionKeySql,
+} from './table/outdated-versions.ts';
 export { archivedOrdersDefinition, archivedOrdersTable, folderPrefixOf } from './table/schema.ts';
 export type { OrderStore } from './writing/dependencies.ts';
 

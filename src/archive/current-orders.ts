@@ -1,8 +1,12 @@
+import { findTable, type Lake } from '../lake/lake.ts';
 import { type Config, parseConfig } from '../platform/config.ts';
+import type { Journal } from '../platform/journal/journal.ts';
 import type { Db } from '../platform/postgres/pool.ts';
+import { isStorableText } from '../shared/storable-text.ts';
 import type { OrdersTable } from './dynamodb/orders-table.ts';
 import { findOrders, scanOrders } from './dynamodb/scan.ts';
-import { type Item, itemHash } from './items/item.ts';
+import { openReturns } from './erasure/traces.ts';
+import { type Item, itemHash, textOf } from './items/item.ts';
 import {
   InvalidItemError,
   type OrderRow,
@@ -11,8 +15,14 @@ import {
   rowOrError,
 } from './items/row-codec.ts';
 import { sourceOf } from './journal/runs.ts';
+import { archivedAmong } from './journal/versions.ts';
 import { requiredKeys } from './mapping/as-order.ts';
+import { withDocuments, withSampledKinds } from './mapping/documents.ts';
 import type { TableMapping } from './mapping/mapping.ts';
+import { mayBePartial } from './mapping/partial-write.ts';
+import { completeWrites } from './run/partial-writes.ts';
+import { tableKinds } from './table/id-kinds.ts';
+import { archivedOrdersTable } from './table/schema.ts';
 
 /** An order that is still in DynamoDB, converted to the archive table's columns. */
 export type CurrentOrderRow = Omit<OrderRow, 'data_criacao' | 'versao'> & {
@@ -23,7 +33,21 @@ export type CurrentOrderRow = Omit<OrderRow, 'data_criacao' | 'versao'> & {
   readonly hash_versao: string;
 };
 
-type CurrentVersion = Pick<CurrentOrderRow, 'ordem_id' | 'data_criacao' | 'versao'>;
+/** What tells whether an order is a later version of another. Its metadata has only the update time. */
+type CurrentVersion = Pick<
+  CurrentOrderRow,
+  'ordem_id' | 'data_criacao' | 'cliente_requisitante_id' | 'metadados_ordem' | 'hash_versao'
+>;
+
+/** The archive, against which the orders in DynamoDB are read. */
+type Archive = { readonly pool: Db; readonly lake: Lake; readonly journal: Journal };
+
+type Source = {
+  readonly table: OrdersTable;
+  readonly name: string;
+  readonly mapping: TableMapping | undefined;
+  readonly archive: Archive | undefined;
+};
 
 type CurrentOrdersFilter = {
   readonly areas: readonly string[] | 'all';
@@ -40,6 +64,8 @@ type ReadOptions = {
   readonly signal: AbortSignal;
   /** Receives each skipped item, whatever its area. */
   readonly onSkipped?: (item: SkippedItem) => void;
+  /** Also reads the orders that an erasure removed or changed in the archive. */
+  readonly withErased?: boolean | undefined;
 };
 
 const segments = 4;
@@ -56,36 +82,75 @@ const skippedItem = (item: Item, error: InvalidItemError, mapping: TableMapping 
 };
 
 /**
+ * Returns a function that gives a page of orders the form in which a run would archive them: partial writes are laid
+ * over their archived orders, documents have one form, and writes that would undo an erasure are left out.
+ */
+const openReading = async ({ name, mapping, archive }: Source, withErased: boolean | undefined) => {
+  const knownKinds = archive
+    ? await tableKinds(archive, await findTable(archive.lake, archivedOrdersTable), name)
+    : {};
+  const returns = archive && !withErased ? await openReturns(archive.journal, () => {}) : undefined;
+
+  return async (items: readonly Item[]): Promise<Item[]> => {
+    const idKinds = withSampledKinds(knownKinds, items);
+    if (!archive) {
+      return items.map((item) => withDocuments(item, idKinds));
+    }
+
+    const writes = items.map((item): [string, Item] => [textOf(item.ordem_id) ?? '', item]);
+    const partial = writes.filter(([id, item]) => isStorableText(id) && mayBePartial(item));
+    const completed = await completeWrites({ ...archive, mapping }, name, new Map(partial));
+    const changed = writes.flatMap(([id]) => (returns?.isChanged(id) ? [id] : []));
+    const withReceipts = new Set(changed.length > 0 ? await archivedAmong(archive.pool, changed) : []);
+
+    return writes.flatMap(([id, item]) => {
+      const order = withDocuments(completed.get(id) ?? item, idKinds);
+      const facts = { hasReceipts: withReceipts.has(id), isPartial: completed.has(id) };
+      return changed.includes(id) && returns?.refuses(order, facts) ? [] : [order];
+    });
+  };
+};
+
+/**
  * Reads orders from DynamoDB with strong consistency: one by id, or else by a full scan. The area index is
  * not used, because it is eventually consistent and could miss an order. Like an archive run, it skips the items that
  * are not whole orders.
  */
 async function* readCurrentOrders<Other>(
-  { table, mapping }: { table: OrdersTable; mapping?: TableMapping | undefined },
+  source: Source,
   { areas, orderId }: CurrentOrdersFilter,
   ofOtherArea: (version: CurrentVersion) => Other[],
-  { signal, onSkipped }: ReadOptions,
+  { signal, onSkipped, withErased }: ReadOptions,
 ): AsyncGenerator<CurrentOrderRow | Other> {
+  const { table, mapping } = source;
+  const asArchived = await openReading(source, withErased);
   const pages = orderId === undefined ? scan(table, signal) : findOrders(table, [orderId], signal);
 
   for await (const items of pages) {
-    for (const item of items) {
+    for (const item of await asArchived(items)) {
       const row = rowOrError(item);
       if (row instanceof InvalidItemError) {
         onSkipped?.(skippedItem(item, row, mapping));
       } else if (areas === 'all' || areas.includes(row.area_id)) {
-        yield { ...row, ...versionOf(row), hash_versao: itemHash(item) };
+        yield {
+          ...versionOf(row, item),
+          ...row,
+          data_criacao: row.data_criacao.toISOString(),
+          versao: row.versao?.toString() ?? null,
+        };
       } else {
-        yield* ofOtherArea(versionOf(row));
+        yield* ofOtherArea(versionOf(row, item));
       }
     }
   }
 }
 
-const versionOf = (row: OrderRow): CurrentVersion => ({
+const versionOf = (row: OrderRow, item: Item): CurrentVersion => ({
   ordem_id: row.ordem_id,
   data_criacao: row.data_criacao.toISOString(),
-  versao: row.versao?.toString() ?? null,
+  cliente_requisitante_id: row.cliente_requisitante_id,
+  metadados_ordem: JSON.stringify({ _atributos: { data_atualizacao: textOf(item.data_atualizacao) } }),
+  hash_versao: itemHash(item),
 });
 
 async function* scan(table: OrdersTable, signal: AbortSignal | undefined): AsyncGenerator<readonly Item[]> {
@@ -96,7 +161,7 @@ async function* scan(table: OrdersTable, signal: AbortSignal | undefined): Async
 
 export type CurrentOrdersReader = {
   readonly read: (filter: CurrentOrdersFilter, options: ReadOptions) => AsyncGenerator<CurrentOrderRow>;
-  /** Like `read`, plus the id, creation time and version of each order of another area, to which it may have moved. */
+  /** Like `read`, plus the version of each order of another area, to which it may have moved. */
   readonly readWithVersions: (
     filter: CurrentOrdersFilter,
     options: ReadOptions,
@@ -123,13 +188,14 @@ export const hasUnreadTable = async (db: Db, config: Config): Promise<boolean> =
 };
 
 /** Opens a reader of the configured orders table. The DynamoDB client is imported on demand. */
-export const openCurrentOrders = async (config: Config): Promise<CurrentOrdersReader> => {
+export const openCurrentOrders = async (config: Config, archive?: Archive): Promise<CurrentOrdersReader> => {
   const { openConfiguredOrders } = await import('./dependencies.ts');
   const { table, mapping, close } = await openConfiguredOrders(config);
+  const source = { table, name: config.LASTRO_ORDERS_TABLE, mapping, archive };
+
   return {
-    read: (filter, options) => readCurrentOrders({ table, mapping }, filter, () => [], options),
-    readWithVersions: (filter, options) =>
-      readCurrentOrders({ table, mapping }, filter, (version) => [version], options),
+    read: (filter, options) => readCurrentOrders(source, filter, () => [], options),
+    readWithVersions: (filter, options) => readCurrentOrders(source, filter, (version) => [version], options),
     hasDeskKeys: mapping?.deskOrderKey !== undefined,
     close,
   };

@@ -11,7 +11,7 @@ import { openPacing, type Pacing, type RetryDeps } from './dynamodb/throttling.t
 import { parseAge } from './eligibility.ts';
 import { areaAges } from './journal/area-rules.ts';
 import { sourceOf } from './journal/runs.ts';
-import { type MappingFile, readMappingFile, type TableMapping } from './mapping/mapping.ts';
+import { readMapping, type TableMapping } from './mapping/mapping.ts';
 import { defaultLimits } from './run/run.ts';
 
 export const configuredPacing = (config: Config, deps: RetryDeps): Pacing =>
@@ -20,7 +20,7 @@ export const configuredPacing = (config: Config, deps: RetryDeps): Pacing =>
 type ConfiguredOrders = {
   readonly table: OrdersTable;
   readonly mapping: TableMapping | undefined;
-  readonly mappingFile: MappingFile | undefined;
+
   readonly close: () => void;
 };
 
@@ -30,10 +30,9 @@ export const openConfiguredOrders = async (
   { signal, notice }: { signal?: AbortSignal; notice?: (message: string) => void } = {},
 ): Promise<ConfiguredOrders> => {
   const { LASTRO_ORDERS_MAPPING: file } = config;
-  const mappingFile = file === undefined ? undefined : await readMappingFile(file);
-  const mapping = mappingFile?.mapping;
+  const mapping = file === undefined ? undefined : await readMapping(file);
   const pacing = configuredPacing(config, { signal, notice });
-  return { ...openDynamoDb({ ...dynamoDbOptions(config), mapping, pacing }), mapping, mappingFile };
+  return { ...openDynamoDb({ ...dynamoDbOptions(config), mapping, pacing }), mapping };
 };
 
 export const dynamoDbOptions = (config: Config): DynamoDbOptions => {
@@ -66,7 +65,7 @@ export const openArchive = async (context: CliContext) => {
     lake,
     table: orders.table,
     mapping: orders.mapping,
-    mappingFile: orders.mappingFile,
+
     notice,
     keys: await installationKeys(config, pool),
     journal: openJournal(config, pool, lake.store),

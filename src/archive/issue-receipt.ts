@@ -7,11 +7,12 @@ import { receiptsOf, saltBytes } from './journal/receipts.ts';
 import { versionsOf } from './journal/versions.ts';
 import { merkleProof } from './receipts/merkle.ts';
 import type { Receipt } from './receipts/receipt.ts';
+import { currentVersions } from './table/read-versions.ts';
 import { archivedOrdersTable } from './table/schema.ts';
 import { batchFiles } from './writing/verify.ts';
 
 /**
- * Builds the receipt of an order's newest archived version, or of the version with `hash`. The public keys
+ * Builds the receipt of an order's current archived version, or of the version with `hash`. The public keys
  * are enough to verify it.
  * @throws ExpectedError if the archive has no verified version of the order
  */
@@ -19,7 +20,8 @@ export const makeReceipt = async (
   { db, lake }: { db: Db; lake: Lake },
   { orderId, hash }: { orderId: string; hash?: string },
 ): Promise<Receipt> => {
-  const version = (await versionsOf(db, orderId)).find((each) => hash === undefined || each.hash === hash);
+  const versions = (await versionsOf(db, orderId)).filter((each) => hash === undefined || each.hash === hash);
+  const [version] = await currentVersions(lake, [versions]);
   const batch = version && (await findBatch(db, version.batchId));
   const missing = `order ${orderId} is not in the archive, or its batch is not verified yet`;
   if (!version && (await findChangedOrder({ db, lake }, orderId)))
@@ -52,7 +54,7 @@ export const makeReceipt = async (
     // The row's current location. It is not signed, because compaction moves rows.
     locator: {
       ...(!isDesk && { table: archivedOrdersTable }),
-      areaId: batch.areaId,
+      areaId: version.areaId,
       files: isDesk
         ? batch.files.map((key) => `${lake.store.url}/${key}`)
         : (await batchFiles(lake, batch)).map(({ path }) => path),

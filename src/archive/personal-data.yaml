@@ -11,8 +11,8 @@
     ground: Obrigação legal (LGPD, art. 16, I)
     retention: O prazo de guarda da área, e enquanto houver guarda legal
   tables:
-    archive_batches: { plain: batch_id run_id source area_id state files snapshot_id root statement published_key detail mapping_hash table_key }
-    archive_receipts: { plain: batch_id leaf ordem_id version_hash salt outcome }
+    archive_batches: { plain: batch_id run_id source area_id state files snapshot_id root statement published_key detail mapping_hash table_key moved_to }
+    archive_receipts: { plain: batch_id leaf ordem_id version_hash salt outcome moved_area_id }
     archived_copies: { order: envelope_id, erased: mentions, plain: envelope_id batch_id key codes }
     archive_restores: { kept: restored_by, plain: ordem_id batch_id }
     archive_scans: { plain: source segments }

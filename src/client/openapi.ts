@@ -4579,6 +4579,7 @@ export type ReportVerification = {
 export type ReportSchedule = {
   scheduleId: string;
   every: 'day' | 'week' | 'month';
+  covers: 'previous' | 'days' | 'all';
   days: number | null;
   next: string;
   until: string;
@@ -4596,7 +4597,7 @@ export type ReportSchedules = { items: ReportSchedule[] };
 export type NewReportSchedule = {
   every: 'day' | 'week' | 'month';
   hour?: number;
-  days?: number;
+  days?: number | 'all';
   until: string;
   report: {
     kind:
@@ -4638,6 +4639,8 @@ export type ClientOrder = {
   contractId: string | null;
   createdAt: string;
   amountCents: number | null;
+  role: 'borrower' | 'guarantor' | 'participant';
+  borrower: string;
   state: string;
   stateText: string;
   awaitsSignature: boolean;
@@ -4650,6 +4653,10 @@ export type ClientOrderPage = {
   clients: { clientId: string; name: string | null }[];
   items: ClientOrder[];
   total: number;
+  totals: {
+    borrower: { orders: number; amountCents: number; signedCents: number };
+    guarantor: { orders: number; amountCents: number; signedCents: number };
+  };
   awaiting: number;
   next: string | null;
   coverage: {

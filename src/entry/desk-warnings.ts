@@ -1,5 +1,5 @@
 /** The desk's part of the warnings about definitions. It is wired here, because the data folders do not import the desk's. */
-import { mappingWarnings, readMappingFile } from '../archive/archive.ts';
+import { mappingWarnings, readMapping } from '../archive/archive.ts';
 import { servesAlone } from '../mandates/mandates.ts';
 import { adapterWarnings, partnerConnectionWarnings } from '../partners/partners.ts';
 import type { WarningSource } from '../plans/plans.ts';
@@ -66,7 +66,7 @@ const mappingKeys: WarningSource = async ({ config: { LASTRO_ORDERS_MAPPING: fil
     return [];
   }
 
-  const warnings = mappingWarnings(await readMappingFile(file));
+  const warnings = mappingWarnings(await readMapping(file));
   return warnings.map((text) => ({ file, text }));
 };
 

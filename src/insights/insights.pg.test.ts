@@ -227,3 +227,22 @@ it('prices no call that the breaker stopped, and leaves comparisons out of the c
     costPerOrderCents: 10,
   });
 });
+
+it('counts the amount of a contract that was withdrawn and placed again once', async () => {
+  const signing = async () =>
+    (await desk.call<z.output<typeof signingFiguresSchema>>('GET', '/v1/insights/signing')).body;
+  const before = await signing();
+
+  const contract = { ...orderOf('joint'), contractId: 'CONS-1' };
+  const { orderKey } = await desk.decide({ ...contract, amountCents: 9_000_000 });
+  await desk.call('POST', `/v1/orders/${orderKey}/withdraw`, { body: { reason: 'Minuta errada' } });
+  await desk.decide({ ...contract, amountCents: 10_000_000 });
+
+  const { total, byArea } = await signing();
+  expect(total).toMatchObject({
+    orders: before.total.orders + 2,
+    withdrawn: 1,
+    amountCents: before.total.amountCents + 10_000_000,
+  });
+  expect(byArea).toMatchObject([{ amountCents: total.amountCents }]);
+});

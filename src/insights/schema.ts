@@ -180,7 +180,9 @@ export const adoptionSchema = z
 
 const amounts = {
   orders: count,
-  amountCents: count.describe('The sum of their amounts.'),
+  amountCents: count.describe(
+    'The sum of their amounts. A contract that ended unsigned and was placed again counts once.',
+  ),
   signed: count.describe('Those that are signed by now.'),
   signedCents: count,
   withdrawn: count.describe('Those that `GET /v1/orders?state=withdrawn` lists.'),

@@ -130,7 +130,7 @@ describe('the parameter details', () => {
   it.each([
     ['area-orders', { areaId }, { valor_centavos: 12_500_000, empresa }],
     ['participant-orders', { participantId: cpf('ana') }, { valor_centavos: 12_500_000, empresa }],
-    ['client-orders', { clientId: company.cnpj }, { empresa }],
+    ['client-orders', { clientId: company.cnpj }, { empresa, papel_cliente: 'Tomador' }],
   ])('appends columns to %s, and changes no other', async (kind, parameters, added) => {
     const [plain = {}] = await rowsOf({ kind, parameters });
     const [detailed = {}] = await rowsOf({ kind, parameters: { ...parameters, details: 'true' } });

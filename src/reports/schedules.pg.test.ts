@@ -1,3 +1,4 @@
+import { readFile } from 'node:fs/promises';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Desk, openDesk } from '../../test/services/builders/desk.ts';
 import { silentLog } from '../platform/log.ts';
@@ -53,7 +54,7 @@ it("submits one report per scheduled time, even if the scheduler runs concurrent
   await makeDue(body.scheduleId);
   await place();
   expect(await requests()).toMatchObject([
-    { pedido: { kind: 'order-trends', from: '2025-01-01T09:00:00.000Z', to: '2026-01-01T09:00:00.000Z' } },
+    { pedido: { kind: 'order-trends', from: '2025-01-01T03:00:00.000Z', to: '2026-01-01T03:00:00.000Z' } },
   ]);
   expect(await list()).toMatchObject([{ next: body.next, failure: null }]);
   const other = await desk.token('CRD02', 'reports:write');
@@ -137,4 +138,69 @@ it.each([
   await desk.db.query('DELETE FROM relatorios');
   expect(await place({ clock: () => hoursLater(5) })).toBe(1);
   expect(await list()).toMatchObject([{ next: hoursLater(24).toISOString() }]);
+});
+
+/** Creates one schedule that was first due at `due`, and returns the periods of its reports after `runs` passes. */
+const periodsOf = async (change: object, due: string, runs: number) => {
+  await desk.db.query('DELETE FROM relatorios_programados; DELETE FROM relatorios');
+  await schedule({ days: undefined, ...change });
+  await desk.db.query('UPDATE relatorios_programados SET proximo = $1', [due]);
+
+  for (let run = 0; run < runs; run++) {
+    await place();
+  }
+  const { rows } = await desk.db.query<{ from: string | null; to: string }>(
+    `SELECT pedido->>'from' AS from, pedido->>'to' AS to FROM relatorios ORDER BY 2`,
+  );
+  return rows;
+};
+
+it('twelve monthly reports have every order of the year once, even if they are all made up after downtime', async () => {
+  const periods = await periodsOf({}, '2024-02-01T09:00:00Z', 12);
+
+  // An order at the first and at the last instant of each local day, from 31 December to 1 January.
+  const days = Array.from(
+    { length: 368 },
+    (_, day) => Date.parse('2023-12-31T00:00:00-03:00') + day * 86_400_000,
+  );
+  const reportsWith = (at: number): number[] =>
+    periods.flatMap(({ from, to }, month) =>
+      Date.parse(from ?? '') <= at && at < Date.parse(to) ? [month] : [],
+    );
+
+  for (const start of days) {
+    const day = new Date(start);
+    const expected = day.getUTCFullYear() === 2024 ? [day.getUTCMonth()] : [];
+    expect([reportsWith(start), reportsWith(start + 86_399_999)]).toEqual([expected, expected]);
+  }
+});
+
+it.each([
+  [{ every: 'week' }, '2026-02-23T03:00:00.000Z'],
+  [{ every: 'week', days: 10 }, '2026-02-20T03:00:00.000Z'],
+  [{ every: 'week', days: 'all' }, null],
+  [{ every: 'day' }, null],
+])('a schedule of %o that runs late on Monday 2 March covers whole days from %s', async (change, from) => {
+  expect(await periodsOf(change, '2026-03-02T23:00:00-03:00', 1)).toEqual([
+    { from, to: '2026-03-02T03:00:00.000Z' },
+  ]);
+});
+
+it('the upgrade turns only monthly schedules of 30 days into calendar months', async () => {
+  await desk.db.query('DELETE FROM relatorios_programados');
+  for (const change of [{ days: 30 }, { days: 'all' }, { days: 31 }, { every: 'week', days: 30 }]) {
+    await schedule(change);
+  }
+
+  await desk.db.query('ALTER TABLE relatorios_programados DROP COLUMN cobre_anterior');
+  await desk.db.query(
+    await readFile(new URL('../../migrations/0136_schedule_periods.sql', import.meta.url), 'utf8'),
+  );
+
+  expect(await list()).toMatchObject([
+    { covers: 'previous', days: null },
+    { covers: 'all', days: null },
+    { covers: 'days', days: 31 },
+    { covers: 'days', days: 30 },
+  ]);
 });

@@ -5,6 +5,7 @@ import { principalOf, type Routes } from '../platform/http/server.ts';
 import type { Log } from '../platform/log.ts';
 import type { Db } from '../platform/postgres/pool.ts';
 import { newId } from '../shared/ids.ts';
+import { startOfDay } from '../shared/local-days.ts';
 import { maskText } from '../shared/mask.ts';
 import { failsWith } from '../shared/schema-violations.ts';
 import { violation } from '../shared/wording/violations/violations.ts';
@@ -33,12 +34,11 @@ const bodySchema = z
       .describe('Weekly schedules run on Monday, and monthly ones on the first.'),
     hour: z.number().int().min(0).max(23).default(6).describe('The hour of each run, in São Paulo.'),
     days: z
-      .number()
-      .int()
-      .min(1)
-      .max(731)
+      .union([z.int().min(1).max(731), z.literal('all')])
       .optional()
-      .describe('Number of days before each run that the report covers. Default: all.'),
+      .describe(
+        'How many whole days before the day of each run the report covers, or `all`. By default a monthly report covers the previous calendar month, a weekly one the previous week, and a daily one all days.',
+      ),
     until: z.iso.datetime({ offset: true }).describe('When the schedule ends; at most one year from now.'),
     report: reportRequestSchema
       .omit({ from: true, to: true })
@@ -79,6 +79,7 @@ const bodySchema = z
 const scheduleExample = {
   scheduleId: 'prg_01KCS0V3M8T5R2QX7N4B6W9YZA',
   every: 'month',
+  covers: 'days',
   days: 365,
   failure: null,
   next: '2027-01-01T09:00:00.000Z',
@@ -91,6 +92,11 @@ const scheduleSchema = z
   .object({
     scheduleId: z.string(),
     every: z.enum(['day', 'week', 'month']),
+    covers: z
+      .enum(['previous', 'days', 'all'])
+      .describe(
+        'What each report covers: the previous calendar month or week, the number of `days`, or all days.',
+      ),
     days: z.number().nullable(),
     next: z.string().describe('When the next report will be requested.'),
     until: z.string(),
@@ -118,14 +124,19 @@ type Row = {
   pedido: z.output<typeof bodySchema>['report'];
   cada: Schedule['every'];
   dias: number | null;
+  cobre_anterior: boolean;
   proximo: Date;
   ate: Date;
   falha: string | null;
 };
 
+/** A due schedule. Its report covers the local days from `first_day`, if there is one, until before `run_day`. */
+type DueRow = Row & { first_day: string | null; run_day: string };
+
 const viewOf = (row: Row): Schedule => ({
   scheduleId: row.programa_id,
   every: row.cada,
+  covers: row.cobre_anterior ? 'previous' : row.dias === null ? 'all' : 'days',
   days: row.dias,
   failure: row.falha,
   next: row.proximo.toISOString(),
@@ -199,9 +210,10 @@ export const scheduleRoutes =
           areas: [...principal.areas],
           clients: [...principal.clients],
         };
+        const coversPrevious = days === undefined && every !== 'day' && report.kind !== queryKind;
         const { rows } = await db.query<Row>(
-          `INSERT INTO relatorios_programados (programa_id, cliente_id, solicitante, direitos, pedido, cada, dias, proximo, ate)
-           VALUES ($1, $2, $3, $4, $5, $6, $7, ${nextOccurrenceSql('$8::timestamptz', '$6::text', '$10::int')}, $9) RETURNING *`,
+          `INSERT INTO relatorios_programados (programa_id, cliente_id, solicitante, direitos, pedido, cada, dias, proximo, ate, cobre_anterior)
+           VALUES ($1, $2, $3, $4, $5, $6, $7, ${nextOccurrenceSql('$8::timestamptz', '$6::text', '$10::int')}, $9, $11) RETURNING *`,
           [
             newId('prg', now),
             principal.clientId,
@@ -209,10 +221,11 @@ export const scheduleRoutes =
             JSON.stringify(rights),
             JSON.stringify(report),
             every,
-            days ?? null,
+            typeof days === 'number' ? days : null,
             now,
             until,
             hour,
+            coversPrevious,
           ],
         );
         const [stored] = rows;
@@ -277,8 +290,11 @@ export const submitScheduledReports = async (deps: SubmitDeps & { readonly log: 
   const { db, clock, log } = deps;
   const now = clock();
   await db.query('DELETE FROM relatorios_programados WHERE ate <= $1', [now]);
-  const { rows } = await db.query<Row>(
-    'SELECT * FROM relatorios_programados WHERE proximo <= $1 ORDER BY proximo',
+  const { rows } = await db.query<DueRow>(
+    `SELECT p.*, to_char(midnight, 'YYYY-MM-DD') AS run_day,
+       to_char(midnight - CASE WHEN cobre_anterior THEN ('1 ' || cada)::interval ELSE dias * interval '1 day' END, 'YYYY-MM-DD') AS first_day
+     FROM relatorios_programados p, date_trunc('day', proximo AT TIME ZONE 'America/Sao_Paulo') AS midnight
+     WHERE proximo <= $1 ORDER BY proximo`,
     [now],
   );
   let placed = 0;
@@ -297,7 +313,7 @@ export const submitScheduledReports = async (deps: SubmitDeps & { readonly log: 
   return placed;
 };
 
-const submitOccurrence = async (deps: SubmitDeps, row: Row): Promise<string | null> => {
+const submitOccurrence = async (deps: SubmitDeps, row: DueRow): Promise<string | null> => {
   const { scopes, areas, clients } = row.direitos;
   const principal = {
     clientId: row.cliente_id,
@@ -306,10 +322,8 @@ const submitOccurrence = async (deps: SubmitDeps, row: Row): Promise<string | nu
     areas: new Set(areas),
     clients: new Set(clients),
   };
-  const to = row.proximo;
-  const from = row.dias === null ? undefined : new Date(to.getTime() - row.dias * 86_400_000);
-  const period = { ...(from ? { from: from.toISOString() } : {}), to: to.toISOString() };
-  const occurrenceKey = `${row.programa_id}/${to.toISOString()}`;
+  const period = { ...(row.first_day && { from: startOfDay(row.first_day) }), to: startOfDay(row.run_day) };
+  const occurrenceKey = `${row.programa_id}/${row.proximo.toISOString()}`;
   try {
     await submitReport(
       deps,
@@ -324,17 +338,17 @@ const submitOccurrence = async (deps: SubmitDeps, row: Row): Promise<string | nu
   }
 };
 
+/** Whether each report begins where the one before it ended, so that no other report has its orders. */
+const isConsecutive = ({ cobre_anterior, cada, dias }: Row): boolean =>
+  cobre_anterior || (cada === 'day' && dias === 1) || (cada === 'week' && dias === 7);
+
 /**
- * Advances a schedule to its first occurrence after now, so occurrences missed during downtime produce only
- * one report.
+ * Advances a schedule. After downtime, a schedule of consecutive periods makes up each missed report, and any other
+ * goes on from now.
  */
-const advanceSchedule = (
-  db: Db,
-  { programa_id: id, proximo: due }: Row,
-  { now, failure }: { now: Date; failure: string | null },
-) =>
+const advanceSchedule = (db: Db, row: Row, { now, failure }: { now: Date; failure: string | null }) =>
   db.query(
     `UPDATE relatorios_programados SET proximo = ${nextOccurrenceSql('$3::timestamptz', 'cada', storedHourSql)}, falha = $4
      WHERE programa_id = $1 AND proximo = $2`,
-    [id, due, now, failure],
+    [row.programa_id, row.proximo, isConsecutive(row) ? row.proximo : now, failure],
   );

@@ -131,9 +131,9 @@ export const memoryOrders = (
       items.delete(id);
       return { outcome: 'removed', old: item as Item, units: 1 };
     },
-    put: async (item) => {
+    put: async (item, over) => {
       const found = items.get(textOf(item.ordem_id) ?? '');
-      if (found) return { outcome: 'taken', found, units: 1 };
+      if (over ? !holds(found, over) : found) return { outcome: 'taken', found, units: 1 };
       set(item);
       return { outcome: 'put', units: 1 };
     },

@@ -9,7 +9,7 @@ export const withRetries = (table: OrdersTable, pace: Pace, deps: RetryDeps): Or
     describe: () => read(async () => ({ ...(await table.describe()), units: 0 })),
     page: (request) => read(() => table.page(request)),
     get: (ids) => read(() => table.get(ids)),
-    put: (item) => write(() => table.put(item)),
+    put: (item, over) => write(() => table.put(item, over)),
     remove: (id, condition) =>
       write(async (attempt) => ({ ...(await table.remove(id, condition)), repeated: attempt > 1 })),
   };

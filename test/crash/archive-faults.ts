@@ -78,7 +78,7 @@ export const unreliable = (
     describe: () => call(inner.describe),
     page: (request) => call(() => inner.page(request)),
     get: (ids) => call(() => inner.get(ids)),
-    put: (item) => call(() => inner.put(item)),
+    put: (item, over) => call(() => inner.put(item, over)),
     remove: async (id, condition) => {
       let taken: Item | undefined;
       try {

@@ -41,6 +41,8 @@ const rewritten: Partial<Record<Version, string[]>> = {
     // A model that awaited a review is marked as stale instead.
     'public.sql_models.needs_review',
     'public.sql_models.reviewed_build',
+    // A monthly schedule of 30 days covers the calendar month instead.
+    'public.relatorios_programados.dias',
   ],
 };
 

@@ -5,6 +5,7 @@ import { upgradeCorrectedSigners } from './corrected-signers.ts';
 import { upgradeBroadHolds, upgradeNarrowHold } from './holds.ts';
 import { upgradeHome } from './home.ts';
 import { runNextDay } from './next-day.ts';
+import { upgradeNumericDocuments } from './numeric-documents.ts';
 import { openOrdersTable } from './orders-table.ts';
 import { compareReleasedMandates } from './released-mandates.ts';
 import { compareReleasedOrders } from './released-orders.ts';
@@ -31,6 +32,7 @@ export const scenarios: Record<string, Scenario> = {
   'holds-0.5.0': { version: '0.5.0', run: upgradeBroadHolds },
   'holds-0.6.0': { version: '0.6.0', run: upgradeNarrowHold },
   'orders-table-0.6.0': { version: '0.6.0', run: openOrdersTable },
+  'numeric-documents-0.11.0': { version: '0.11.0', run: upgradeNumericDocuments },
 
   ...forReleases([latestRelease], 'orders-', compareReleasedOrders),
   ...forReleases([latestRelease], 'mandates-', compareReleasedMandates),

@@ -173,3 +173,10 @@ export const reportFormat: Record<Report['request']['format'], string> = {
 export const ownOrdersPurpose = 'Consulta às próprias ordens';
 
 export const repeatWords = { day: 'Todo dia', week: 'Toda segunda-feira', month: 'Todo dia 1º' } as const;
+
+/** The period before each report of a schedule. */
+export const previousWords = {
+  day: 'O dia anterior',
+  week: 'A semana anterior',
+  month: 'O mês anterior',
+} as const;

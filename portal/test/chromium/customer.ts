@@ -48,8 +48,17 @@ export const customerTests = (): void => {
   it("opens on a customer's own orders, and exports them with one click", async () => {
     const { requester } = await placeSigned('CCB-2026-0730', 7_300_000, ['bruno']);
     await placeSigned('CCB-2026-0731', 900_000, ['ana', 'carla']);
+    const guarantors = [{ type: 'company' as const, document: demo('joint').company.cnpj }];
+    const guaranteed = await desk.decide(
+      orderOf('alone', { contractId: 'CCB-2026-0732', amountCents: 4_000_000, guarantors }),
+    );
     await as('Davi Pacheco');
     await heading('Suas ordens').waitFor();
+    await page
+      .getByRole('row', { name: `CCB-2026-0732` })
+      .getByText(`Tomador: ${guaranteed.requester.name}`)
+      .waitFor();
+    await page.getByText(/Como garantidorR\$\s40\.000,00 em 1 ordem/).waitFor();
     await page.getByText(/^\d+ orde.* aguardam? assinaturas/).waitFor();
 
     await page.getByText(`${requester.name} · `).waitFor();

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { expect, it } from 'vitest';
 import { demo, orderOf } from '../../../test/services/builders/desk.ts';
-import { as, button, desk, inaccessible, link, page } from './fixture.ts';
+import { as, button, desk, inaccessible, link, page, showOnLaptop } from './fixture.ts';
 
 export const reportTests = (): void => {
   it('offers a report for an archived order and downloads its file', async () => {
@@ -47,6 +47,20 @@ export const reportTests = (): void => {
       expect.stringContaining('Empresa;CNPJ ou CPF;Contrato;Ato;Valor (R$)'),
       expect.stringMatching(/;EXPORTADA-1;.*;125000,00;Com quórum, aguarda assinaturas;0 de 2;/),
     ]);
+  });
+
+  it('schedules a monthly report of the previous month', async () => {
+    await as('Ana Moreira', '/relatorios?pedir=area-orders&areaId=CRD01');
+    await page.getByLabel('Repetir').selectOption('month');
+    expect(await page.getByLabel('Cada relatório cobre').inputValue()).toBe('previous');
+    await page.getByLabel('Para que os dados são necessários').fill('Fechamento do mês');
+    await showOnLaptop('report-schedule');
+    await button('Agendar relatório').click();
+
+    await page.getByText(/Todo dia 1º, até .* · cobre o mês anterior/).waitFor();
+    await showOnLaptop('report-schedules');
+    await button('Encerrar').click();
+    await page.getByText('Agendados').waitFor({ state: 'detached' });
   });
 
   it('offers the archive when the quick search finds nothing, and searches it for the same text', async () => {

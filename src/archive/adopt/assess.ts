@@ -1,12 +1,12 @@
 import type { InspectedTable } from '../dynamodb/inspect.ts';
 import { eligibilityOf, isKnownStatus, unfitCause } from '../eligibility.ts';
-import { canonicalItem, type Item, textOf } from '../items/item.ts';
+import { canonicalItem, type Item, joinedMark, textOf } from '../items/item.ts';
 import { InvalidItemError, type OrderRow, rowOrError } from '../items/row-codec.ts';
 import { openAmountFaults } from '../mapping/amount.ts';
 import { asOrder, findAttribute, requiredKeys } from '../mapping/as-order.ts';
 import { formOf } from '../mapping/dates.ts';
 import { deskKeyAttribute, deskKeyIn } from '../mapping/desk-key.ts';
-import { joinedMark, joinItems, keyFault, splitOrder } from '../mapping/item-keys.ts';
+import { joinItems, keyFault, splitOrder } from '../mapping/item-keys.ts';
 import { attributeKeys, type TableMapping, usesItemKeys } from '../mapping/mapping.ts';
 import { openEmptyKinds, reportRowsOf } from '../mapping/report-rows.ts';
 import { valueAt } from '../mapping/values.ts';

@@ -1,6 +1,7 @@
 import { readDocument } from '../../shared/written/document.ts';
 import { plainName } from '../eligibility.ts';
 import { type AttributeValue, type Item, textOf } from '../items/item.ts';
+import { archivedId } from '../items/party-ids.ts';
 import type { AttributeKey } from '../mapping/mapping.ts';
 import { isEmail, joinParticipants } from '../mapping/participants.ts';
 import { valueAt } from '../mapping/values.ts';
@@ -13,7 +14,8 @@ import { entriesIn, fitOf, type Place, placesIn } from './places.ts';
 /** One id for each sampled party, empty if the party has none. */
 type Ids = readonly string[];
 
-const isDocument = (id: string): boolean => readDocument(id) !== undefined;
+const isDocument = (id: string): boolean =>
+  readDocument(id) !== undefined || archivedId(id, 'documents') !== id;
 const identifies = (id: string): boolean => isDocument(id) || isEmail(id);
 const mostly = (ids: Ids, test: (id: string) => boolean): boolean => ids.filter(test).length > ids.length / 2;
 const textsOf = ({ values }: Place): Ids => values.map((value) => textOf(value) ?? '');

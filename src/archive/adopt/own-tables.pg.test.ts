@@ -223,7 +223,10 @@ describe("a bank's own table", () => {
     const receipt = join(folder, 'receipt.json');
     await lastro(table, ['receipt', orderId, '--out', receipt], first);
     expect(tried.stdout).toMatch(/unmapped attributes.*signers, signingPolicies/);
-    expect(stderr).toMatch(/no rows for the due orders: participant-orders, order-participants, order-rules/);
+    expect(tried.stdout + tried.stderr).toMatch(
+      /has rows in participant-orders, order-participants, order-rules/,
+    );
+    expect(stderr).not.toContain('order-rules');
     expect(await reportRows('order-rules', orderId)).toEqual([]);
 
     const remapped = async (): Promise<number> =>
@@ -253,7 +256,7 @@ describe("a bank's own table", () => {
       sent: 'em_assinatura',
     });
     const ids = {
-      cliente_requisitante_id: '111.444.777-35',
+      cliente_requisitante_id: '11144477735',
       cliente_participante_id: ['ana@example.com', 'ivo@example.com'],
     };
     expect(await rows()).toMatchObject([ids, ids]);
@@ -268,7 +271,7 @@ describe("a bank's own table", () => {
     expect((await lastro('envelopes', ['plan'], file)).stderr).toBe('');
 
     await lastro('envelopes', ['erase', '--client', '11144477735', '--reference', 'LGPD-2'], file);
-    expect(JSON.stringify(await rows())).not.toContain('444.777');
+    expect(JSON.stringify(await rows())).not.toMatch(/444\.?777/);
   });
 
   it("erases a participant from every copy of their entry, whatever the table's design", async () => {

@@ -20,7 +20,8 @@ import { type AreaChange, changeArea } from '../erasure/retention.ts';
 import { makeReceipt } from '../issue-receipt.ts';
 import type { Item } from '../items/item.ts';
 import { encodeMembers } from '../items/json-codec.ts';
-import { itemOf } from '../items/row-codec.ts';
+import { maskShortCpfs } from '../items/party-ids.ts';
+import { itemOf, partiesOf } from '../items/row-codec.ts';
 import { listAreas } from '../journal/area-rules.ts';
 import { deskSource, findBatch } from '../journal/batches.ts';
 import type { Counts } from '../journal/runs.ts';
@@ -30,7 +31,7 @@ import { restoreOrders } from '../run/restore.ts';
 import { archiveStatus } from '../run/status.ts';
 import { type StoragePrices, savingText } from '../saving.ts';
 import { findArchivedOrders } from '../table/find-orders.ts';
-import { readVersions } from '../table/read-versions.ts';
+import { currentVersions, readVersions } from '../table/read-versions.ts';
 import { archivedOrdersTable } from '../table/schema.ts';
 import { compactArchive } from '../writing/compact.ts';
 import type { OrderStore } from '../writing/dependencies.ts';
@@ -207,6 +208,11 @@ export const restoreCommand = (
     for await (const { orderId, outcome, otherTable, itemsLeft } of restored) {
       counts[outcome] = (counts[outcome] ?? 0) + 1;
       if (order && outcome === 'newer') context.stderr.write(`${orderId}: ${outcome}\n`);
+      if (outcome === 'older') {
+        context.stderr.write(
+          `${orderId}: DynamoDB has an older copy than the archive; delete that item, and restore again\n`,
+        );
+      }
       if (outcome === 'not archived')
         context.stderr.write(`${orderId}: ${await notArchivedText(archive, orderId)}\n`);
       if (itemsLeft) {
@@ -226,7 +232,7 @@ export const restoreCommand = (
     await writeOutput(context, options.json, counts, text.join(', ') || 'nothing to restore');
     // Only a restore by order id can set a failing exit code. When a whole area is restored, some orders are
     // expected to be newer in DynamoDB.
-    if (order && (counts.newer || counts['not archived'] || counts['of another table']))
+    if (order && (counts.newer || counts.older || counts['not archived'] || counts['of another table']))
       context.setExitCode(1);
   });
 
@@ -253,7 +259,7 @@ export const showCommand = (
   { unmasked }: { unmasked?: string },
 ): Promise<void> =>
   withArchive(context, async (archive) => {
-    const [version] = await versionsOf(archive.pool, orderId);
+    const [version] = await currentVersions(archive.lake, [await versionsOf(archive.pool, orderId)]);
     const changed = version
       ? undefined
       : await findChangedOrder({ db: archive.pool, lake: archive.lake }, orderId);
@@ -270,7 +276,8 @@ export const showCommand = (
 
     const print = (item: Item): Promise<void> => {
       const text = `{${encodeMembers(item)}}\n`;
-      return write(context.stdout, unmasked === undefined ? maskJsonText(text) : text);
+      const ids = Object.values(partiesOf(item)).flatMap((id) => id ?? []);
+      return write(context.stdout, unmasked === undefined ? maskJsonText(maskShortCpfs(text, ids)) : text);
     };
     if (changed) {
       await write(context.stderr, `order ${orderId} is not as it was archived: ${changedText}\n`);

@@ -26,8 +26,8 @@ const requestOf = async (
   { olderThan, area, scan }: SelectOptions,
 ): Promise<ArchiveRequest & { readonly isDenied: boolean }> => {
   const skipped = await skippedOrdersTable(context, archive);
-  const { config, mappingFile } = archive;
-  for (const warning of mappingFile ? mappingWarnings(mappingFile) : []) {
+  const { config, mapping } = archive;
+  for (const warning of mapping ? mappingWarnings(mapping) : []) {
     archive.notice(`warning: ${config.LASTRO_ORDERS_MAPPING}: ${warning}`);
   }
 

@@ -112,14 +112,14 @@ export const openDynamoDb = (options: DynamoDbOptions): { table: OrdersTable; cl
       if (removal.outcome === 'removed') return { ...removal, old: orderOf(removal.old) };
       return removal.outcome === 'changed' ? { ...removal, found: orderOf(removal.found) } : removal;
     },
-    put: async (order) => {
+    put: async (order, over) => {
       const [item, related] = splitOrder(order);
       if (related)
         throw new OrdersTableError(
           'an order of several items needs a mapping of version 3; set LASTRO_ORDERS_MAPPING',
         );
 
-      const put = await requests.put(item);
+      const put = await requests.put(item, over);
       return put.found ? { ...put, found: orderOf(put.found) } : put;
     },
     byKey: mapping &&

@@ -113,14 +113,15 @@ export const itemRequests = ({ client, read, write }: PacedClient, TableName: st
     return found ? { outcome: 'changed', found, units } : { outcome: 'absent', units, repeated: isRetry };
   };
 
-  const put = async (item: Item): Promise<Put> => {
+  const put = async (item: Item, over?: Condition): Promise<Put> => {
     const { response, units } = await writeIf(() =>
       client.send(
         new PutItemCommand({
           ...common,
           Item: wire(item),
-          ConditionExpression: 'attribute_not_exists(#key)',
-          ExpressionAttributeNames: { '#key': partitionKey },
+          ConditionExpression: over?.expression ?? 'attribute_not_exists(#key)',
+          ExpressionAttributeNames: over ? { ...over.names } : { '#key': partitionKey },
+          ExpressionAttributeValues: over && wire(over.values),
         }),
       ),
     );

@@ -71,8 +71,8 @@ export type ItemsByKey = {
   /** Reads the whole orders that index entries point to, with strong consistency. Missing ones are omitted. */
   readonly fetch: (entries: readonly Item[]) => Promise<Page>;
   readonly remove: (item: Item, condition: Condition) => Promise<Removal>;
-  /** Writes an item unless its key exists. */
-  readonly put: (item: Item) => Promise<Put>;
+  /** Writes an item unless its key exists, or in place of an item that meets the condition `over`. */
+  readonly put: (item: Item, over?: Condition) => Promise<Put>;
 };
 
 /** The archive's interface to the DynamoDB orders table. Every method is safe to retry. */
@@ -85,9 +85,9 @@ export type OrdersTable = {
   readonly remove: (orderId: string, condition: Condition) => Promise<Removal>;
   /**
    * Writes an order unless its id exists. In that case the outcome is `taken`, and `found` is the existing
-   * item.
+   * item. With `over`, it replaces an item that meets that condition instead.
    */
-  readonly put: (item: Item) => Promise<Put>;
+  readonly put: (item: Item, over?: Condition) => Promise<Put>;
   /** Replaces `remove` and `put` if the mapping uses the items' own keys. */
   readonly byKey?: ItemsByKey | undefined;
 };

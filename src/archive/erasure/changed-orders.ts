@@ -1,6 +1,9 @@
 import { findTable, type Lake } from '../../lake/lake.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
+import { itemOf } from '../items/row-codec.ts';
+import { type Batch, windowsOf } from '../journal/batches.ts';
 import { knownVersions } from '../journal/receipts.ts';
+import { currentFirst } from '../table/current-version.ts';
 import { liveRowsOfFile } from '../table/deleted-rows.ts';
 import type { ArchivedRow } from '../table/parquet-reader.ts';
 import { scanWindow } from '../table/reader.ts';
@@ -17,10 +20,11 @@ export const findChangedOrder = async (
   { db, lake }: { readonly db: Db; readonly lake: Lake },
   orderId: string,
 ): Promise<ArchivedRow | undefined> => {
-  const { rows: windows } = await db.query<{ areaId: string; month: Date }>(
-    `SELECT DISTINCT area_id AS "areaId", month::timestamp AT TIME ZONE 'UTC' AS month FROM archive_batches
+  const { rows: batches } = await db.query<Pick<Batch, 'areaId' | 'month' | 'movedTo'>>(
+    `SELECT area_id AS "areaId", month::timestamp AT TIME ZONE 'UTC' AS month, moved_to AS "movedTo" FROM archive_batches
      WHERE batch_id IN (SELECT batch_id FROM archive_receipts WHERE outcome = 'erased')`,
   );
+  const windows = windowsOf(batches);
   const table = windows.length > 0 && (await findTable(lake, archivedOrdersTable));
   if (!table) return undefined;
 
@@ -35,5 +39,6 @@ export const findChangedOrder = async (
   const receipts = (await knownVersions(db, [orderId])).versions.get(orderId) ?? [];
   return found
     .filter((row) => !receipts.some(({ hash }) => hash === row.hash_versao))
-    .sort((one, other) => other.arquivado_em.getTime() - one.arquivado_em.getTime())[0];
+    .map((row) => ({ row, item: itemOf(row), archivedAt: row.arquivado_em }))
+    .sort(currentFirst)[0]?.row;
 };

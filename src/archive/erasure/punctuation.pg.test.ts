@@ -52,7 +52,7 @@ it.each(spellings)(
     expect(await eraseClient(given)).toMatchObject({ erased: 3, anonymised: 3, mentions: [] });
 
     const ids = (await archive.rows()).map((row) => row.cliente_participante_id);
-    expect(ids).toEqual(spellings.map(() => ['anonimizado', '529.982.247-25']));
+    expect(ids).toEqual(spellings.map(() => ['anonimizado', '52998224725']));
     expect(await archivedText()).not.toContain('João');
     expect(await archivedText()).toContain('Márcia');
   },

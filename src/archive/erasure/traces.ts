@@ -1,7 +1,11 @@
 import { type Journal, subjectHasher, subjectHashes } from '../../platform/journal/journal.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { readDocument } from '../../shared/written/document.ts';
-import type { OrderRow } from '../items/row-codec.ts';
+import type { Item } from '../items/item.ts';
+import { textOf } from '../items/item.ts';
+import type { OrderRow, PartialRow } from '../items/row-codec.ts';
+import { partialRowOf } from '../items/row-codec.ts';
+import { updateTimeOf } from '../table/current-version.ts';
 import type { Subject } from './find-subject.ts';
 
 const clientText = (id: string): string => `client ${readDocument(id) ?? id}`;
@@ -37,27 +41,55 @@ export const openReturns = async (journal: Journal, notice: (message: string) =>
   const refused = new Map<string, string[]>();
   const returned = new Map<string, string[]>();
 
-  /** Lists an order under each later request that has the trace of one of the texts. Returns whether any has. */
-  const note = (lists: Map<string, string[]>, row: OrderRow, texts: () => string[]): boolean => {
-    if (!hashesOf) return false;
-    const references = texts()
-      .flatMap(hashesOf)
-      .flatMap((trace) => erasures.get(trace) ?? [])
-      .flatMap(({ reference, at }) => (row.data_criacao <= at ? [reference] : []));
+  const erasuresOf = (texts: readonly string[]) =>
+    hashesOf ? texts.flatMap(hashesOf).flatMap((trace) => erasures.get(trace) ?? []) : [];
 
-    for (const reference of new Set(references)) {
+  const partiesOf = (row: PartialRow): string[] =>
+    [row.cliente_requisitante_id ?? [], row.cliente_participante_id ?? []].flat().map(clientText);
+
+  const note = (
+    lists: Map<string, string[]>,
+    orderId: string,
+    found: readonly { reference: string }[],
+  ): void => {
+    for (const reference of new Set(found.map(({ reference }) => reference))) {
       if (!lists.has(reference)) lists.set(reference, []);
-      lists.get(reference)?.push(row.ordem_id);
+      lists.get(reference)?.push(orderId);
     }
-    return references.length > 0;
   };
 
-  /** Whether an order that has no receipt lost it to an erasure. */
-  const refuses = (row: OrderRow): boolean => note(refused, row, () => [orderText(row.ordem_id)]);
+  const isChanged = (orderId: string): boolean => erasuresOf([orderText(orderId)]).length > 0;
+
+  /**
+   * Whether a write that is not archived yet would undo an erasure of its order. If some version kept its receipt, a
+   * whole write from after the erasure that does not name the person is a new version.
+   */
+  const refuses = (
+    order: Item,
+    { hasReceipts, isPartial }: { hasReceipts: boolean; isPartial: boolean },
+  ): boolean => {
+    const orderId = textOf(order.ordem_id) ?? '';
+    const ofOrder = erasuresOf([orderText(orderId)]);
+    if (ofOrder.length === 0) return false;
+
+    const row = partialRowOf(order);
+    const namesErased = erasuresOf(partiesOf(row)).length > 0;
+    const since = hasReceipts ? updateTimeOf(order) : row.data_criacao;
+    const undone = ofOrder.filter(({ at }) => isPartial || namesErased || !since || since <= at);
+
+    note(refused, orderId, undone);
+    return undone.length > 0;
+  };
 
   const add = (row: OrderRow): void => {
-    const parties = [row.cliente_requisitante_id, ...(row.cliente_participante_id ?? [])];
-    note(returned, row, () => [orderText(row.ordem_id), ...parties.map(clientText)]);
+    if (!hashesOf) return;
+
+    const found = erasuresOf([orderText(row.ordem_id), ...partiesOf(row)]);
+    note(
+      returned,
+      row.ordem_id,
+      found.filter(({ at }) => row.data_criacao <= at),
+    );
   };
 
   /** Reports the orders that were refused or added since the last call. */
@@ -74,5 +106,7 @@ export const openReturns = async (journal: Journal, notice: (message: string) =>
     returned.clear();
   };
 
-  return { refuses, add, warn };
+  return { isChanged, refuses, add, warn };
 };
+
+export type Returns = Awaited<ReturnType<typeof openReturns>>;

@@ -81,10 +81,40 @@ export const itemHash = (item: Item): string => hash('sha256', canonicalItem(sto
 /** The attribute in which a mapped order records its renamed and added attributes; see `asOrder`. */
 export const mark = '_original';
 
-/**
- * Reverses the table mapping, and returns the item as stored in DynamoDB. An unmapped item is returned as is.
- */
-export const storedItem = (item: Item): Item => (item[mark] === undefined ? item : storedMap(item));
+/** The member of that record which, for a partial write, has the names of the attributes that were written. */
+export const writtenKey = 'escrito';
+
+/** Lists the attributes of a joined order that hold related items. Reports omit names that start with `_original`. */
+export const joinedMark = '_originalRelated';
+
+/** Reverses the table mapping. A partial write keeps the attributes of the order that it was laid over. */
+export const wholeItem = (item: Item): Item => (item[mark] === undefined ? item : storedMap(item));
+
+/** Reverses the table mapping, and returns the item as stored in DynamoDB. An unmapped item is returned as is. */
+export const storedItem = (item: Item): Item => {
+  const record = item[mark];
+  if (record === undefined) return item;
+
+  const whole = storedMap(item);
+  const shape = whole !== item && 'M' in record ? record.M[writtenKey] : undefined;
+  return shape && 'M' in shape ? writtenPart(whole, shape.M) : whole;
+};
+
+const writtenPart = (whole: Attributes, shape: Attributes): Attributes => {
+  const part: Record<string, AttributeValue> = {};
+
+  for (const [name, value] of Object.entries(whole)) {
+    const inner = Object.hasOwn(shape, name) ? shape[name] : undefined;
+    if (inner === undefined) continue;
+
+    if (name === joinedMark && 'L' in value) {
+      part[name] = { L: value.L.filter((kind) => Object.hasOwn(shape, textOf(kind) ?? '')) };
+    } else {
+      setAttribute(part, name, 'M' in inner && 'M' in value ? { M: writtenPart(value.M, inner.M) } : value);
+    }
+  }
+  return part;
+};
 
 const storedMap = (map: Attributes): Attributes => {
   const renames = map[mark];
@@ -101,7 +131,8 @@ const storedMap = (map: Attributes): Attributes => {
   return stored;
 };
 
-const storedEntries = (value: AttributeValue): AttributeValue => {
+/** Reverses the mapping of an order's participants. */
+export const storedEntries = (value: AttributeValue): AttributeValue => {
   if ('L' in value) return { L: value.L.map((each) => ('M' in each ? { M: storedMap(each.M) } : each)) };
   return 'M' in value ? { M: storedMap(value.M) } : value;
 };

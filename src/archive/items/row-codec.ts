@@ -129,13 +129,21 @@ export type PartialRow = {
     | 'status_ordem']: OrderRow[Name] | null;
 };
 
+/** The ids of an item's requester and participants. */
+export const partiesOf = ({ cliente_requisitante_id, participantes }: Item) => {
+  const participants = participantes ? idsIn(participantes) : [];
+  return {
+    cliente_requisitante_id: columnText(cliente_requisitante_id) ?? null,
+    cliente_participante_id: participants.length > 0 ? participants : null,
+  };
+};
+
 /** Reads what can be read of an item that `rowOf` refuses. */
 export const partialRowOf = (item: Item): PartialRow => ({
   ordem_id: columnText(item.ordem_id) ?? null,
   area_id: columnText(item.area_id) ?? null,
   contrato_id: columnText(item.contrato_id) ?? null,
-  cliente_requisitante_id: columnText(item.cliente_requisitante_id) ?? null,
-  cliente_participante_id: participantColumns(item.participantes).ids,
+  ...partiesOf(item),
   data_criacao: instantOf(textOf(item.data_criacao) ?? '') ?? null,
   status_ordem: columnText(item.status_ordem) ?? null,
 });

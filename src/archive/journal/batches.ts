@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { addJournalEntry } from '../../platform/journal/journal.ts';
 import { assertFence, type Fence } from '../../platform/ledger/leases.ts';
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
+import { monthText, parseMonth } from '../eligibility.ts';
 import { insertReceipts, moveReceipts, type NewReceipts, type Outcome } from './receipts.ts';
 
 /** A batch of orders written to the archive in one commit; see migrations/0006_archive.sql. */
@@ -21,11 +22,39 @@ export type Batch = {
   readonly statement: string | null;
   readonly publishedKey: string | null;
   readonly removeAfter: Date | null;
+  /** The other areas and months, such as `2025-03`, to which a corrected mapping moved some of its rows. */
+  readonly movedTo: readonly { readonly areaId: string; readonly month: string }[];
+  /** Identifies the mapping from which its rows were computed. */
+  readonly mappingHash: string | null;
+};
+
+/** An area and a month of creation, which is one partition of the archive's table. */
+export type Window = { readonly areaId: string; readonly month: Date };
+
+export const windowKey = ({ areaId, month }: Window): string => `${monthText(month)} ${areaId}`;
+
+/** The areas and months that may have rows of these batches. */
+export const windowsOf = (batches: readonly Pick<Batch, 'areaId' | 'month' | 'movedTo'>[]): Window[] => {
+  const windows = batches.flatMap(({ areaId, month, movedTo }) => [
+    { areaId, month },
+    ...movedTo.map((moved) => ({ areaId: moved.areaId, month: parseMonth(moved.month) })),
+  ]);
+  return [...new Map(windows.map((window) => [windowKey(window), window])).values()];
 };
 
 const columns = `batch_id AS "batchId", run_id AS "runId", interval_id AS "intervalId", source, area_id AS "areaId",
   month::timestamp AT TIME ZONE 'UTC' AS month, state, orders, bytes::float8 AS bytes, files, archived_at AS "archivedAt", root,
-  statement, published_key AS "publishedKey", remove_after AS "removeAfter"`;
+  statement, published_key AS "publishedKey", remove_after AS "removeAfter", moved_to AS "movedTo",
+  mapping_hash AS "mappingHash"`;
+
+/** Returns the verified batches of a DynamoDB table, by month and area. */
+export const archivedBatches = async (db: Db, source: string): Promise<Batch[]> => {
+  const { rows } = await db.query<Batch>(
+    `SELECT ${columns} FROM archive_batches WHERE source = $1 AND state IN ('verified', 'finished') ORDER BY month, area_id, batch_id`,
+    [source],
+  );
+  return rows;
+};
 
 /** Returns the unfinished batches of a DynamoDB table, oldest first. */
 export const openBatches = async (db: Db, source: string): Promise<Batch[]> => {
@@ -43,7 +72,10 @@ export const findBatch = async (db: Db, batchId: string): Promise<Batch | undefi
   return rows[0];
 };
 
-export type NewBatch = Omit<Batch, 'state' | 'root' | 'statement' | 'publishedKey' | 'removeAfter'> & {
+export type NewBatch = Omit<
+  Batch,
+  'state' | 'root' | 'statement' | 'publishedKey' | 'removeAfter' | 'movedTo' | 'mappingHash'
+> & {
   readonly snapshotId: string;
   /** The key of a mapped table, as JSON. */
   readonly tableKey?: string | undefined;

@@ -4,13 +4,8 @@ import { centsOfReais } from './amount.ts';
 import { instantText } from './dates.ts';
 import { deskKeyAttribute, deskKeyIn } from './desk-key.ts';
 import { identify } from './item-keys.ts';
-import {
-  type AttributeKey,
-  attributeKeys,
-  columnNames,
-  type ParticipantPlaces,
-  type TableMapping,
-} from './mapping.ts';
+import { type AttributeKey, attributeKeys, columnNames, type TableMapping } from './mapping.ts';
+import type { EntryPlaces } from './participants.ts';
 import { joinParticipants, standardEntry } from './participants.ts';
 import { type Found, markOf, renamed } from './rename.ts';
 import { isBlank, listAt, native, valueAt } from './values.ts';
@@ -80,7 +75,7 @@ const withLists = (
   item: Item,
   found: Map<string, Found>,
   places: Places,
-  entryPlaces: ParticipantPlaces | undefined,
+  entryPlaces: EntryPlaces | undefined,
 ): Item => {
   const sources = participantLists.map((key) => findAttribute(item, places, key));
   const [listed, ...beside] = sources;
@@ -146,7 +141,8 @@ const mappedOrder = (item: Item, mapping: TableMapping): Item | null => {
   const deskKey = deskOrderKey && deskKeyIn(valueAt(item, deskOrderKey));
   if (deskKey) found.set(deskKeyAttribute, { from: deskOrderKey, value: { S: deskKey } });
 
-  return withLists(item, found, attributes, mapping.participant);
+  const { participant, timeZone } = mapping;
+  return withLists(item, found, attributes, participant && { ...participant, timeZone });
 };
 
 const scalarKeys = ['ordem_id', ...requiredKeys, 'contrato_id', 'versao'];

@@ -7,7 +7,6 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type KeyedTables, startKeyedTables } from '../../../test/archive/keyed-tables.ts';
 import { runCommand } from '../../../test/services/builders/command-line.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
-import { allWarnings } from '../../entry/doctor/definition-checks.ts';
 import { orderStore } from '../../orders/store/archived.ts';
 import { parseConfig } from '../../platform/config.ts';
 import { messageOf } from '../../shared/errors.ts';
@@ -103,22 +102,17 @@ it('reads the mapping once, so that it may come from a pipe', async () => {
     edit('"Open":"pendente"', '"Open":"concluida","Open":"pendente"'),
   ]);
   await rm(pipe);
-  expect(output).toMatch(/statuses.Open is given twice.*0 orders archived/s);
+  expect(output).toContain('statuses.Open is given twice');
 });
 
-it('doctor names a status that is first open and last final, in the file that a setting names', async () => {
+it('refuses a status that is first open and last final, and deletes nothing', async () => {
   await edit('"Open":"pendente"', '"Open":"pendente","Open":"concluida"');
-  const warnings = await allWarnings(parseConfig(settings()), settings());
 
-  expect(warnings.map(({ found }) => found)).toEqual([
-    expect.stringContaining('statuses.Open is given twice'),
-  ]);
-});
-
-it('goes on with the last value of a status that was corrected by a second entry, and warns', async () => {
-  await edit('"Completed":', '"Completed":"pendente","Completed":');
-
-  expect(await run()).toMatch(/statuses.Completed is given twice.*0 orders archived/s);
+  await expect(archive('run')).rejects.toThrow(
+    'statuses.Open is given twice, with different values; remove one',
+  );
+  expect(await doctor()).toContain('statuses.Open is given twice');
+  expect(await tables.contents('pedidos')).toHaveLength(2);
 });
 
 it.each([
@@ -131,10 +125,10 @@ it.each([
   ['area_id', 'null'],
   ['area_id', '"unidade"'],
   ['sortKey', '{"name":"SK","type":"S","value":"META"}'],
-])('warns of an earlier value of %s', async (key, value) => {
+])('refuses a second value of %s', async (key, value) => {
   await edit(`"${key}":`, `"${key}":${value},"${key}":`);
 
-  expect(await run()).toContain(`${key} is given twice`);
+  await expect(archive('run')).rejects.toThrow(`${key} is given twice`);
 });
 
 it.each([
@@ -145,7 +139,7 @@ it.each([
   ['signedAt', 'assinadoEm', 'no value for participant.assinou in 1 archived order'],
   ['"reason"', '"@event"', 'reads @event, which relatedItems does not name'],
   ['"concluida"', '"pendente"', '`lastro archive restore --order 1`'],
-  ['"unit"', '"=CRD09"', 'This cannot be changed; one of them is 1'],
+  ['"unit"', '"=CRD09"', '1 archived order moved to another area or month'],
 ])('a run after the edit of %s to %s deletes nothing, and says: %s', async (from, to, notice) => {
   await edit(from, to);
   expect(await run()).toContain(notice);

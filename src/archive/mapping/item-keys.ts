@@ -1,7 +1,7 @@
 import { sum } from '../../shared/sum.ts';
 import { isCpf } from '../../shared/wording/check-digits.ts';
 import { plainDocument, readDocument } from '../../shared/written/document.ts';
-import { type AttributeValue, type Item, storedItem, textOf } from '../items/item.ts';
+import { type AttributeValue, type Item, joinedMark, storedItem, textOf } from '../items/item.ts';
 import { itemBytes } from '../items/item-size.ts';
 import { sortValueOf, type TableKey, usesItemKeys } from './mapping.ts';
 import type { Found } from './rename.ts';
@@ -9,9 +9,6 @@ import { valueAt } from './values.ts';
 
 // An order of several items is archived as one: its main item, with a list of related items under `@NAME` for each
 // kind. The hash covers them all, and each keeps its own key, by which it is deleted and restored.
-
-/** Lists the attributes of a joined order that hold related items. Reports omit names that start with `_original`. */
-export const joinedMark = '_originalRelated';
 
 /** Holds the reason why a joined order must stay in its table. */
 const faultMark = '_originalFault';

@@ -1,4 +1,5 @@
 // @module-tag slow
+
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { anyOrder, anyValue } from '../../../test/archive/items.ts';
@@ -8,7 +9,8 @@ import { anonymous } from '../erasure/anonymise.ts';
 import { openFinder } from '../erasure/pii-scan.ts';
 import { canonicalItem, type Item, itemHash, storedItem, textOf } from '../items/item.ts';
 import { InvalidItemError, itemOf, rowOf } from '../items/row-codec.ts';
-import { remappedRow } from '../run/remap.ts';
+import { remappedRow } from '../run/remap-row.ts';
+
 import { asOrder } from './as-order.ts';
 import { columnNames, keyOf, type TableMapping } from './mapping.ts';
 
@@ -107,18 +109,18 @@ describe('a table mapping', () => {
     expect(eligibility(asOrder({ ...theirs, status: { S: 'concluída' } }, mapping))).toBe('unknown');
   });
 
-  it('a changed mapping corrects an archived row, but not the area and month that its receipt states', () => {
+  it('a changed mapping corrects an archived row, including its area', () => {
     const order = asOrder(theirs, mapping) as Item;
     const row = { ...rowOf(order), hash_versao: itemHash(order), arquivado_em: new Date(0) };
     const attributes = { ...mapping.attributes, area_id: '=CRD02', contrato_id: 'customer.id' };
 
-    expect(remappedRow(row, mapping).row).toBe('same');
-    expect(remappedRow(row, undefined).row).toBe('same');
-    expect(remappedRow(row, { ...mapping, statuses: { DONE: 'pendente' } }).row).toBe('unreadable');
-    expect(remappedRow(row, { ...mapping, attributes })).toMatchObject({
-      row: { area_id: 'CRD01', contrato_id: '4711' },
-      isPinned: true,
-    });
+    const remapped = (edited: typeof mapping | undefined) =>
+      remappedRow(row, { mapping: edited, idKinds: {} });
+
+    expect(remapped(mapping)).toBe('same');
+    expect(remapped(undefined)).toBe('same');
+    expect(remapped({ ...mapping, statuses: { DONE: 'pendente' } })).toBe('unreadable');
+    expect(remapped({ ...mapping, attributes })).toMatchObject({ area_id: 'CRD02', contrato_id: '4711' });
   });
 
   it("any item with the archive's column names is unchanged after it is read without a mapping and rebuilt", () => {

@@ -1,3 +1,4 @@
+import { parse } from 'lossless-json';
 import { z } from 'zod';
 import { ExpectedError } from '../../platform/errors.ts';
 import { readTextFile } from '../../platform/io/text-file.ts';
@@ -144,13 +145,24 @@ const checkedMapping = mappingShape
     'with orderId, a partition has several orders, so each value of relatedItems must contain {id}# or {sortKey}#',
   );
 
-export type MappingFile = { readonly mapping: TableMapping; readonly text: string };
+/** Stands for the value of a key that the file gives different values. */
+const conflict = Symbol('conflict');
 
-/** Reads a mapping file once, since it may be a pipe. @throws ExpectedError if it is unreadable or invalid */
-export const readMappingFile = async (path: string): Promise<MappingFile> => {
+const conflictsIn = (value: unknown, path: readonly string[] = []): string[] => {
+  if (value === conflict) {
+    return [path.join('.')];
+  }
+  const members = typeof value === 'object' && value !== null ? Object.entries(value) : [];
+  return members.flatMap(([name, member]) => conflictsIn(member, [...path, name]));
+};
+
+const parseMappingFile = async (path: string): Promise<{ mapping: TableMapping; repeated: string[] }> => {
   try {
     const text = await readTextFile(path);
-    return { mapping: checkedMapping.parse(JSON.parse(text)), text };
+    const mapping = checkedMapping.parse(JSON.parse(text));
+
+    // The parser calls this only if the two values differ.
+    return { mapping, repeated: conflictsIn(parse(text, null, { onDuplicateKey: () => conflict })) };
   } catch (error) {
     const words = error instanceof z.ZodError ? z.prettifyError(error) : String(error);
     const keys = words.includes('Unrecognized key')
@@ -162,9 +174,16 @@ export const readMappingFile = async (path: string): Promise<MappingFile> => {
   }
 };
 
-/** @throws ExpectedError if the file is unreadable or invalid */
-export const readMapping = async (path: string): Promise<TableMapping> =>
-  (await readMappingFile(path)).mapping;
+/** Reads a mapping file once, since it may be a pipe. @throws ExpectedError if it is unreadable or invalid */
+export const readMapping = async (path: string): Promise<TableMapping> => {
+  const { mapping, repeated } = await parseMappingFile(path);
+  if (repeated.length > 0) {
+    throw new ExpectedError(
+      `${path}: ${repeated.join(', ')} is given twice, with different values; remove one`,
+    );
+  }
+  return mapping;
+};
 
 /** Builds the DynamoDB primary key for an order id. */
 export const keyOf = ({ key, sortKey }: TableKey, orderId: string): Item => {

@@ -1,6 +1,7 @@
+import { brazilZone } from '../../shared/brazil-time.ts';
 import { plainName } from '../eligibility.ts';
 import { type Attributes, type AttributeValue, mark, textOf } from '../items/item.ts';
-import { formOf } from './dates.ts';
+import { formOf, instantText } from './dates.ts';
 import { type ParticipantPlaces, participantKeys } from './mapping.ts';
 import { type Found, renamed } from './rename.ts';
 import { listAt, native, valueAt } from './values.ts';
@@ -19,6 +20,20 @@ export const isSignature = (value: AttributeValue | undefined): boolean => {
   return signedWords.test(plainName(text)) || (Boolean(formOf(text, 2)) && !noDate.test(text));
 };
 
+/** The attribute of a participant's entry that has the time of their signature. Reports hide its name. */
+export const signedAtAttribute = `${mark}_signed_at`;
+
+/** The places within a participant's entry, and the zone of its times. */
+export type EntryPlaces = ParticipantPlaces & { readonly timeZone?: string };
+
+/** A day without a time is read in Brazil's zone, in which reports show it. */
+const signatureTime = (value: AttributeValue | undefined, timeZone = brazilZone): string | undefined => {
+  const text = textOf(value) ?? '';
+  const reading = { version: 2, timeZone: text.includes(':') ? timeZone : brazilZone };
+  const time = noDate.test(text) ? undefined : instantText(text, reading);
+  return time && new Date(time).toISOString();
+};
+
 export const isEmail = (text: string): boolean => /^[^\s@]+@[^\s@]+$/.test(text);
 
 /** The e-mail addresses among a map's values, at any depth of maps, in lower case. */
@@ -29,7 +44,7 @@ export const emailsIn = (map: Attributes): string[] =>
   });
 
 /** Gives one entry of a list of participants the standard names. */
-export const standardEntry = (entry: Attributes, places: ParticipantPlaces): Attributes => {
+export const standardEntry = (entry: Attributes, places: EntryPlaces): Attributes => {
   const found = new Map<string, Found>();
   for (const key of participantKeys) {
     const from = places[key] ?? key;
@@ -40,11 +55,13 @@ export const standardEntry = (entry: Attributes, places: ParticipantPlaces): Att
     const id = key === idKey && !('S' in value) ? textOf(value) : undefined;
     found.set(key, { from, value: id !== undefined ? { S: id } : isList ? native(value) : value });
   }
-  if (places.assinou)
-    found.set('assinou', {
-      from: places.assinou,
-      value: { BOOL: isSignature(valueAt(entry, places.assinou)) },
-    });
+  if (places.assinou) {
+    const [from, signature] = [places.assinou, valueAt(entry, places.assinou)];
+    const time = signatureTime(signature, places.timeZone);
+
+    found.set('assinou', { from, value: { BOOL: isSignature(signature) } });
+    if (time) found.set(signedAtAttribute, { from, value: { S: time } });
+  }
   return renamed(entry, { found, reserved: participantKeys });
 };
 
@@ -53,7 +70,11 @@ const idOf = (entry: Attributes, places: ParticipantPlaces): string | undefined 
 
 /** A standard entry that is a copy, and so needs no record of its renaming. */
 const copyOf = (entry: Attributes, places: ParticipantPlaces): Attributes =>
-  Object.fromEntries(Object.entries(standardEntry(entry, places)).filter(([name]) => !name.startsWith(mark)));
+  Object.fromEntries(
+    Object.entries(standardEntry(entry, places)).filter(
+      ([name]) => name === signedAtAttribute || !name.startsWith(mark),
+    ),
+  );
 
 /** Reads participants from ids or entries: one, a list, or a map keyed by id or by role. */
 const entriesOf = (value: AttributeValue, places: ParticipantPlaces): Attributes[] => {
@@ -156,14 +177,20 @@ export const joinParticipants = (
   return {
     L: entries.map((entry, at) => {
       const [own] = metadataOf[at] ?? [];
-      const { nome, papel, assinou, logs_eventos }: Attributes =
-        own && 'M' in own ? copyOf(own.M, places) : {};
+      const {
+        nome,
+        papel,
+        assinou,
+        logs_eventos,
+        [signedAtAttribute]: signedAt,
+      }: Attributes = own && 'M' in own ? copyOf(own.M, places) : {};
       const history = (eventsOf[at] ?? []).flatMap(eventsIn);
       return {
         M: {
           ...(nome && { nome }),
           ...(papel && { papel }),
           ...(logs_eventos && { logs_eventos }),
+          ...(signedAt && { [signedAtAttribute]: signedAt }),
           ...entry,
           ...(assinou && !isSignature(entry.assinou) && { assinou }),
           ...(own && { metadados: own }),

@@ -1,4 +1,11 @@
-import { type Attributes, type AttributeValue, mark, setAttribute, textOf } from '../items/item.ts';
+import {
+  type Attributes,
+  type AttributeValue,
+  mark,
+  setAttribute,
+  storedEntries,
+  textOf,
+} from '../items/item.ts';
 import { withoutValueAt } from './values.ts';
 
 /** A standard attribute's value, and the place that it was read from. */
@@ -64,10 +71,49 @@ export const renamed = (
   return result;
 };
 
+const textsIn = (list: AttributeValue | undefined): string[] =>
+  list && 'L' in list ? list.L.flatMap((each) => textOf(each) ?? []) : [];
+
+/** A map's record of its renames, if it has one. */
+const recordIn = ({ [mark]: record }: Attributes): Attributes | undefined =>
+  record && 'M' in record && record.M.nomes && record.M.novos ? record.M : undefined;
+
+/** Whether an attribute was computed from others, and so is no part of the stored item. */
+export const isAdded = (map: Attributes, name: string): boolean =>
+  textsIn(recordIn(map)?.novos).includes(name);
+
+/** Returns a map that has a record of its renames, if only an empty one. */
+export const withRecord = (map: Attributes): Attributes =>
+  recordIn(map) ? map : { [mark]: markOf({}, []), ...renamed(map, { found: new Map(), reserved: [] }) };
+
+/** Gives a standard attribute another value. Its stored value stays, under a name that starts with `_original_`. */
+export const withConverted = (map: Attributes, name: string, value: AttributeValue): Attributes => {
+  const marked = withRecord(map);
+  const [record = {}, stored] = [recordIn(marked), marked[name]];
+  if (stored === undefined || isAdded(marked, name)) {
+    return { ...marked, [name]: value };
+  }
+
+  let kept = `${mark}_${name}`;
+  while (Object.hasOwn(marked, kept)) {
+    kept += '_';
+  }
+
+  const { [name]: former = { S: name }, ...names } =
+    record.nomes && 'M' in record.nomes ? record.nomes.M : {};
+  const isParticipants = name === 'participantes';
+  const sources = [...textsIn(record.fontes), ...(isParticipants ? [kept] : [])];
+  const renames = markOf({ ...names, [kept]: former }, [...textsIn(record.novos), name], sources);
+
+  return {
+    ...marked,
+    [name]: value,
+    [kept]: isParticipants ? storedEntries(stored) : stored,
+    [mark]: { M: { ...record, ...renames.M } },
+  };
+};
+
 /** Removes the attributes that an order's participants were copied from. The stored item cannot be rebuilt after this. */
 export const withoutParticipantSources = (order: Attributes): Attributes => {
-  const record = order[mark];
-  const sources = record && 'M' in record ? record.M.fontes : undefined;
-  const paths = sources && 'L' in sources ? sources.L.flatMap((each) => textOf(each) ?? []) : [];
-  return paths.reduce(withoutValueAt, order);
+  return textsIn(recordIn(order)?.fontes).reduce(withoutValueAt, order);
 };

@@ -11,6 +11,7 @@ import { plainCount } from '../../shared/wording/counted.ts';
 import { missingDeskFiles } from '../desk/files.ts';
 import { dropLookup, finishErasures, type PurgeDeps } from '../erasure/purge.ts';
 import { finishedEntry, rejectBatch } from '../journal/batches.ts';
+import { movedEntry, recordMove } from '../journal/moves.ts';
 import { erasedEntry, eraseReceipts } from '../journal/receipts.ts';
 import { type ArchiveRun, noCounts, pipeline, sourceOf, tableOf } from '../journal/runs.ts';
 import { readStatement } from '../receipts/receipt.ts';
@@ -105,6 +106,9 @@ export const reconcileArchive = async (
   const rolledForward = await rollTableForward({ lake, db: pool }, backlog, request.unknownBatches);
   const recovered = await recoverBatches(deps, request, rolledForward);
   await replayOutcomes(pool, backlog);
+  for (const move of movesIn(backlog)) {
+    await recordMove(pool, move);
+  }
   const undone =
     request.writesStore && rolledForward ? await undoUnsigned(deps, backlog) : { batches: 0, problems: [] };
   if (await isUnreadable(lake, orderLookupTable)) await dropLookup(deps.pool);
@@ -143,6 +147,9 @@ export const cleanUpReconciledArchive = async (deps: ReconcileArchiveDeps): Prom
 const erasedIn = (backlog: Backlog) =>
   bodiesOf(backlog, erasedEntry.kind).flatMap((body) => erasedEntry.shape.parse(body).receipts);
 
+const movesIn = (backlog: Backlog) =>
+  bodiesOf(backlog, movedEntry.kind).map((body) => movedEntry.shape.parse(body));
+
 const isUnreadable = (lake: Lake, name: string): Promise<boolean> =>
   findTable(lake, name).then(
     async (table) => table !== null && (await checkTable(lake, table)).problem !== null,
@@ -172,7 +179,7 @@ const recoverBatches = async (
     );
     return total;
   }
-  const erased = erasedIn(backlog);
+  const later = { erased: erasedIn(backlog), moves: movesIn(backlog) };
   for (const [source, batches] of Map.groupBy(signed, ({ statement }) => statement.source))
     await asRun(deps, tableOf(source), async (run) => {
       const before = total.orders;
@@ -190,7 +197,7 @@ const recoverBatches = async (
       };
       const withoutReceipts: SignedBatch[] = [];
       for (const batch of batches) {
-        const found = await recoverBatch(deps, run, batch, erased);
+        const found = await recoverBatch(deps, run, batch, later);
         if (found) count(batch, found);
         else withoutReceipts.push(batch);
       }

@@ -5,7 +5,8 @@ import { newId } from '../../shared/ids.ts';
 import { parseMonth } from '../eligibility.ts';
 import { itemHash } from '../items/item.ts';
 import { itemOf } from '../items/row-codec.ts';
-import { findBatch, insertBatch, markVerified, rejectBatch } from '../journal/batches.ts';
+import { findBatch, insertBatch, markVerified, rejectBatch, windowsOf } from '../journal/batches.ts';
+import type { MovedRows } from '../journal/moves.ts';
 import { eraseReceipts, knownVersions, moveReceipts, type ReceiptPosition } from '../journal/receipts.ts';
 import { type ArchiveRun, startWindow } from '../journal/runs.ts';
 import { merkleRoot } from '../receipts/merkle.ts';
@@ -36,12 +37,17 @@ type FoundRows = {
 };
 
 /** Reads a batch's rows from the current table, and skips rows whose content does not match their hash. */
-const findRows = async (lake: Lake, { areaId, month, archivedAt }: Statement): Promise<FoundRows> => {
+const findRows = async (
+  lake: Lake,
+  { areaId, month, archivedAt }: Statement,
+  movedTo: readonly MovedRows[] = [],
+): Promise<FoundRows> => {
   const table = await loadTable(lake, archivedOrdersTable);
   const rows = new Map<string, FoundRow>();
   const files = new Map<string, number>();
   const time = Date.parse(archivedAt);
-  for (const scanned of await scanWindow(lake, table, { areaId, month: parseMonth(month) }))
+  const windows = windowsOf([{ areaId, month: parseMonth(month), movedTo }]);
+  for (const scanned of (await Promise.all(windows.map((window) => scanWindow(lake, table, window)))).flat())
     for await (const group of liveRowsOfFile(lake.store, table, scanned))
       for (const row of group) {
         if (row.arquivado_em.getTime() !== time || itemHash(itemOf(row)) !== row.hash_versao) continue;
@@ -60,7 +66,7 @@ export const recoverBatch = async (
   deps: RecoverDeps,
   run: ArchiveRun,
   signed: SignedBatch,
-  erased: readonly ReceiptPosition[],
+  { erased, moves }: { erased: readonly ReceiptPosition[]; moves: readonly MovedRows[] },
 ): Promise<RecoveredBatch | undefined> => {
   const { statement } = signed;
   const stored = await readStoredReceipts(deps.lake.store, statement);
@@ -72,7 +78,11 @@ export const recoverBatch = async (
     erased.flatMap(({ batchId, position }) => (batchId === statement.batch ? [position] : [])),
   );
   const receipts = { ...stored, ids: stored.ids.map((id, position) => (gone.has(position) ? null : id)) };
-  const found = await findRows(deps.lake, statement);
+  const found = await findRows(
+    deps.lake,
+    statement,
+    moves.filter(({ batchId }) => batchId === statement.batch),
+  );
   await recordBatch(deps, run, signed, receipts, found);
   const ids = receipts.ids.filter((id) => id !== null);
   const orders = ids.filter((id) => found.rows.has(id)).length;

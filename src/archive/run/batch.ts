@@ -9,6 +9,7 @@ import { messageOf } from '../../shared/errors.ts';
 import { newId } from '../../shared/ids.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { recordedKey } from '../erasure/live-copies.ts';
+import type { IdKinds } from '../items/party-ids.ts';
 import {
   type Batch,
   committedEntry,
@@ -56,6 +57,8 @@ export type RunContext = {
    * not deleted from DynamoDB.
    */
   readonly knownNames: Set<string>;
+  /** How the ids of each page of orders were read, if it had any to archive. */
+  readonly usedIdKinds: IdKinds[];
   readonly signal: AbortSignal;
 };
 

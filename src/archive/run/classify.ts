@@ -1,18 +1,26 @@
 import { setImmediate } from 'node:timers/promises';
+import { loadTable } from '../../lake/lake.ts';
 import { maskText } from '../../shared/mask.ts';
 import { isStorableText } from '../../shared/storable-text.ts';
 import { type Eligibility, eligibilityOf, monthOf, unfitCause } from '../eligibility.ts';
+import type { Returns } from '../erasure/traces.ts';
 import { openReturns } from '../erasure/traces.ts';
 import { type Item, itemHash, storedItem, textOf } from '../items/item.ts';
+import type { IdKinds } from '../items/party-ids.ts';
 import { InvalidItemError, type OrderRow, rowOrError } from '../items/row-codec.ts';
 import { type KnownVersion, knownVersions, openOutcomes } from '../journal/receipts.ts';
 import { sourceOf } from '../journal/runs.ts';
+import { withDocuments, withSampledKinds } from '../mapping/documents.ts';
 import { keyFault, keyText, sharedIdFault } from '../mapping/item-keys.ts';
 import { usesItemKeys } from '../mapping/mapping.ts';
+import { mayBePartial } from '../mapping/partial-write.ts';
+import { tableKinds } from '../table/id-kinds.ts';
+import { archivedOrdersTable } from '../table/schema.ts';
 import type { ArchiveDeps } from '../writing/dependencies.ts';
 import { openStage, type Stage, type Stager, stagedOrder } from '../writing/staging.ts';
 import type { RunContext } from './batch.ts';
 import { compareWithArchived } from './earlier-version.ts';
+import { completeWrites } from './partial-writes.ts';
 import { openWarnings } from './warnings.ts';
 
 /** The decision on an order that was read: archive it, delete it again, or skip it. */
@@ -38,8 +46,8 @@ type Judging = {
   readonly now: Date;
   /** Name of the DynamoDB table. */
   readonly table: string;
-  /** Whether an erasure removed or changed an order that has no receipt. */
-  readonly isErased: (row: OrderRow) => boolean;
+  readonly idKinds: IdKinds;
+  readonly undoesErasure: Returns['refuses'];
 };
 
 const withSharedId = ({ item, id }: Classified): Classified => ({
@@ -53,44 +61,64 @@ const withSharedId = ({ item, id }: Classified): Classified => ({
 export const classifyOrders = async (
   deps: Pick<ArchiveDeps, 'pool' | 'lake' | 'mapping'>,
   items: readonly Item[],
-  { cutoff, now, table, isErased }: Judging,
+  { cutoff, now, table, idKinds, undoesErasure }: Judging,
 ): Promise<Classified[]> => {
   const { pool, mapping } = deps;
-  const read = items.map((item) => {
+  const withDueness = (item: Item) => {
     const id = textOf(item.ordem_id) ?? '';
     return { item, id, dueness: isStorableText(id) ? eligibilityOf(item, cutoff(item)) : 'unfit' };
-  });
+  };
+  const withRow = ({ item: read, id, dueness }: ReturnType<typeof withDueness>) => {
+    if (dueness !== 'due') return { item: read, id, hash: null, dueness };
+    const item = withDocuments(read, idKinds);
+    return { item, id, hash: itemHash(read), row: rowOrError(item) };
+  };
+
+  // An item without a status or an update time may be a partial write to an order that is due.
+  const read = items.map(withDueness);
+  const mayBeDue = read.filter(
+    ({ id, dueness }) => dueness === 'due' || (dueness === 'unfit' && isStorableText(id)),
+  );
+
   // Start the query for already archived versions now and await it after hashing the orders, so that the
   // database works in parallel.
   const knownQuery = knownVersions(
     pool,
-    read.flatMap(({ id, dueness }) => (dueness === 'due' ? [id] : [])),
+    mayBeDue.map(({ id }) => id),
   );
   knownQuery.catch(() => {});
   // Yield to the event loop, so that the database pool can hand out a connection and send the queries before
   // the hashing of the orders blocks the thread.
   await setImmediate();
-  const made = read.map(({ item, id, dueness }) =>
-    dueness === 'due'
-      ? { item, id, hash: itemHash(item), row: rowOrError(item) }
-      : { item, id, hash: null, dueness },
-  );
+  const made = read.map(withRow);
+
   const known = await knownQuery;
-  const judged = made.map((order): Classified => {
-    const { item, id } = order;
+  const partial = mayBeDue.filter(({ id, item }) => known.versions.has(id) && mayBePartial(item));
+  const completed = await completeWrites(deps, table, new Map(partial.map(({ id, item }) => [id, item])));
+
+  const judged = made.map((written): Classified => {
+    const { id } = written;
+    const whole = completed.get(id);
+    const order = whole ? withRow(withDueness(whole)) : written;
+    const { item } = order;
+    const version = known.versions.get(id)?.find((each) => each.hash === order.hash);
+    const isErased = (): boolean =>
+      !version &&
+      undoesErasure(item, { hasReceipts: known.versions.has(id), isPartial: whole !== undefined });
+
     if (order.hash === null) {
-      return order.dueness === 'unfit'
-        ? { item, id, verdict: 'unfit', fault: unfitCause(item) }
-        : { item, id, verdict: order.dueness };
+      if (order.dueness !== 'unfit') return { item, id, verdict: order.dueness };
+      return isErased()
+        ? { item, id, verdict: 'erased' }
+        : { item, id, verdict: 'unfit', fault: unfitCause(item) };
     }
+
     const { hash, row } = order;
     if ((known.keptUntil.get(id) ?? now) > now) return { item, id, verdict: 'restored' };
-    if (row instanceof InvalidItemError) return { item, id, verdict: 'unfit', fault: row.message };
-    const fault = keyFault(item, mapping);
+    const fault = row instanceof InvalidItemError ? undefined : keyFault(item, mapping);
     if (fault) return { item, id: maskText(id), verdict: 'unfit', fault };
-    if (!known.versions.has(id) && isErased(row)) return { item, id, verdict: 'erased' };
-
-    const version = known.versions.get(id)?.find((each) => each.hash === hash);
+    if (isErased()) return { item, id, verdict: 'erased' };
+    if (row instanceof InvalidItemError) return { item, id, verdict: 'unfit', fault: row.message };
     if (!version) return { item, id, verdict: 'due', row, hash };
     // Do not wait for this version's deletion if it is pending in another DynamoDB table. The table being
     // archived is then a copy of that one, and waiting would leave the order in the copy forever.
@@ -144,6 +172,7 @@ export const openSink = async (context: RunContext, cutoff: (item: Item) => Date
   const { batchOrders, batchBytes, chunkOrders, chunkBytes } = deps.limits;
   const warnings = openWarnings(run.table, deps.mapping, (message) => deps.report?.notice?.(message));
   const returns = await openReturns(deps.journal, (message) => deps.report?.notice?.(message));
+  const knownKinds = await tableKinds(deps, await loadTable(deps.lake, archivedOrdersTable), run.table);
   let windows = new Map<string, Window>();
   let again = new Map<string, number[]>();
   // The key of each order that was taken, by its id. It is empty if the id determines it.
@@ -175,8 +204,12 @@ export const openSink = async (context: RunContext, cutoff: (item: Item) => Date
 
   const take = async (items: readonly Item[]): Promise<void> => {
     counts.read += items.length;
-    const judging = { cutoff, now: run.at, table: run.table, isErased: returns.refuses };
-    for (const judged of await classifyOrders(deps, items, judging)) {
+    const idKinds = withSampledKinds(knownKinds, items);
+    const judging = { cutoff, now: run.at, table: run.table, idKinds, undoesErasure: returns.refuses };
+    const classified = await classifyOrders(deps, items, judging);
+    if (classified.some(({ verdict }) => verdict === 'due')) context.usedIdKinds.push(idKinds);
+
+    for (const judged of classified) {
       const { id } = judged;
       const stored = storedItem(judged.item);
       for (const name of Object.keys(stored)) knownNames.add(name);

@@ -1,12 +1,12 @@
 import type { Lake } from '../../lake/lake.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
-import { type Item, storedItem } from '../items/item.ts';
-import { versionsOf } from '../journal/versions.ts';
+import { type Item, wholeItem } from '../items/item.ts';
+import { versionsOfOrders } from '../journal/versions.ts';
 import { keyText, partitionOf, splitOrder } from '../mapping/item-keys.ts';
 import type { TableKey } from '../mapping/mapping.ts';
-import { readVersions } from '../table/read-versions.ts';
+import { currentVersions, readVersions } from '../table/read-versions.ts';
 
-/** How an order differs from its newest archived version, which it would replace in reports and restores. */
+/** How an order differs from its current archived version, which it would replace in reports and restores. */
 type Difference = {
   /** The order is another item with the same id, and would only pass for a later version. */
   readonly hasOtherKey: boolean;
@@ -15,7 +15,7 @@ type Difference = {
 };
 
 /**
- * Compares the keys of orders, by id, with those of their newest archived versions. The keys are read from the lake,
+ * Compares the keys of orders, by id, with those of their current archived versions. The keys are read from the lake,
  * because they may be personal data and are stored nowhere else.
  */
 export const compareWithArchived = async (
@@ -23,14 +23,15 @@ export const compareWithArchived = async (
   mapping: TableKey,
   orders: ReadonlyMap<string, Item>,
 ): Promise<Map<string, Difference>> => {
-  const versions = [];
-  for (const id of orders.keys()) versions.push(...(await versionsOf(pool, id)).slice(0, 1));
+  const versions = await currentVersions(lake, [
+    ...(await versionsOfOrders(pool, [...orders.keys()])).values(),
+  ]);
 
   const keysOf = (order: Item): string[] => splitOrder(order).map((item) => keyText(item, mapping));
   const differences = new Map<string, Difference>();
   if (versions.length === 0) return differences;
   for await (const { version, item } of readVersions(lake, versions)) {
-    const [archived, live] = [storedItem(item), storedItem(orders.get(version.orderId) ?? {})];
+    const [archived, live] = [wholeItem(item), wholeItem(orders.get(version.orderId) ?? {})];
     // An order without this table's key came from a table of another design.
     const isComparable = partitionOf(archived, mapping) !== undefined;
     if (!isComparable) continue;

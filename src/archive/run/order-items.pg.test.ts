@@ -228,18 +228,41 @@ it('archives an order although the first attempt of every read is throttled', as
   expect(await tables.contents(name)).toEqual(sortedTexts(others));
 });
 
-it('a restore counts the items that stay in the archive, because only the main item was written again', async () => {
+it.each([
+  ['archived', run],
+  ['still in the table', async () => {}],
+])(
+  'a main item that was written again alone, and is %s, is restored with its archived items',
+  async (_, next) => {
+    const cancellation = { PK, SK: main.SK, status: 'cancelada' };
+    await run();
+    await tables.put(name, cancellation);
+    await next();
+
+    const deps = { ...archive.deps, mapping };
+    const restored = restoreOrders(deps, { table: 'ordens', areaId: 'CRD01', by: 'test', keepDays: 0 });
+    expect(await Array.fromAsync(restored)).toEqual([{ orderId: '1', outcome: 'restored' }]);
+    await expectItems({ ...main, ...cancellation }, event, signer);
+  },
+);
+
+it('a restore counts the items that stay in the archive, because the order was written again without them', async () => {
   const cancelled = { ...main, status: 'cancelada' };
   await run();
-  await tables.put(name, cancelled);
+  await tables.put(name, cancelled, signer);
   await run();
 
-  expect(await restore()).toMatchObject([{ outcome: 'restored', itemsLeft: 2 }]);
-  await expectItems(cancelled);
+  expect(await restore()).toMatchObject([{ outcome: 'restored', itemsLeft: 1 }]);
+  await expectItems(cancelled, signer);
 });
 
 it.each([
-  ['warns if only the main item was written again', [], [expect.stringContaining('without 2 related items')]],
+  [
+    'warns if a whole order was written again without its events',
+    [signer],
+    [expect.stringContaining('without 1 related item')],
+  ],
+  ['does not warn if only the main item was written again', [], []],
   ['does not warn if all items were written again', [event, signer], []],
 ])('a run %s', async (_, related, expected) => {
   const notices: string[] = [];

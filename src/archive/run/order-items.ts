@@ -1,5 +1,6 @@
+import type { Condition, OrdersTable } from '../dynamodb/orders-table.ts';
 import { type ItemsByKey, unchangedCondition } from '../dynamodb/orders-table.ts';
-import { canonicalItem, type Item } from '../items/item.ts';
+import { canonicalItem, type Item, textOf } from '../items/item.ts';
 import type { Outcome } from '../journal/receipts.ts';
 import { splitOrder } from '../mapping/item-keys.ts';
 
@@ -21,6 +22,14 @@ const compareLive = async (table: ItemsByKey, order: Item) => {
   };
 };
 
+/** Reads what DynamoDB has now under an order's key. */
+export const readLive = async (table: OrdersTable, order: Item): Promise<Item | undefined> => {
+  const page = table.byKey
+    ? table.byKey.fetch([splitOrder(order)[0]])
+    : table.get([textOf(order.ordem_id) ?? '']);
+  return (await page).items[0];
+};
+
 /** Whether DynamoDB has an archived order unchanged, has another version of it, or lacks its main item. */
 export const liveState = async (table: ItemsByKey, order: Item): Promise<'same' | 'other' | 'absent'> => {
   const { hasNews, missing, hasMain } = await compareLive(table, order);
@@ -34,12 +43,15 @@ export const hasLeftItems = async (table: ItemsByKey, order: Item): Promise<bool
   return hasAny && !hasMain;
 };
 
-/** Writes an order's items, never over an existing one. Returns whether the main item is now the order's. */
-export const putItems = async (table: ItemsByKey, order: Item): Promise<boolean> => {
+/**
+ * Writes an order's items, never over an existing one except a main item that meets `over`. Returns whether the main
+ * item is now the order's.
+ */
+export const putItems = async (table: ItemsByKey, order: Item, over?: Condition): Promise<boolean> => {
   const [main, ...related] = splitOrder(order);
   for (const item of related) await table.put(item);
 
-  const { outcome, found } = await table.put(main);
+  const { outcome, found } = await table.put(main, over);
   return outcome === 'put' || (found !== undefined && canonicalItem(found) === canonicalItem(main));
 };
 

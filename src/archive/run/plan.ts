@@ -6,6 +6,7 @@ import { monthOf, monthText } from '../eligibility.ts';
 import { openReturns } from '../erasure/traces.ts';
 import { textOf } from '../items/item.ts';
 import type { OrderRow } from '../items/row-codec.ts';
+import { withSampledKinds } from '../mapping/documents.ts';
 import { billedBytes, splitOrder, storedBytes } from '../mapping/item-keys.ts';
 import { monthlySaving, type StoragePrices } from '../saving.ts';
 import type { ArchiveDeps, ArchiveRequest } from '../writing/dependencies.ts';
@@ -71,7 +72,13 @@ export const planArchive = async (
   if (selection)
     for await (const { items } of selectOrders(table, { ...selection, segments, onPage: warnings.addPage })) {
       const { cutoff, facts } = selection;
-      const judging = { cutoff, now, table: request.table, isErased: returns.refuses };
+      const judging = {
+        cutoff,
+        now,
+        table: request.table,
+        idKinds: withSampledKinds({}, items),
+        undoesErasure: returns.refuses,
+      };
       for (const order of await classifyOrders({ pool, lake, mapping }, items, judging)) {
         const bytes = storedBytes(order.item);
         total.read++;

@@ -43,8 +43,10 @@ type Counted = { readonly orders: number; readonly example: string };
 
 export type Tally = {
   remapped: number;
-  /** Areas and months that wait for a later run. */
-  postponed: number;
+  /** Those of them that are now in another area or month. */
+  moved: number;
+  /** Rows that left the archive, because their orders are where the mapping puts them. */
+  retired: number;
   readonly kept: Map<keyof typeof keptTexts, Counted>;
   /** By the mapping's key. */
   readonly lost: Map<string, Counted>;
@@ -54,7 +56,8 @@ export type Tally = {
 
 export const emptyTally = (): Tally => ({
   remapped: 0,
-  postponed: 0,
+  moved: 0,
+  retired: 0,
   kept: new Map(),
   lost: new Map(),
   itemsLeft: new Map(),
@@ -67,14 +70,29 @@ export const countOrder = <Key>(counts: Map<Key, Counted>, key: Key, orderId: st
 
 const keptTexts = {
   unreadable: (id: string): string =>
-    `keep their columns: the mapping does not read them as closed orders with the same id. Correct the mapping or, if they are open, return each to DynamoDB, as in \`lastro archive restore --order ${id}\``,
-  pinned: (id: string): string =>
-    `keep their area and month of creation, which their receipts state. This cannot be changed; one of them is ${id}`,
+    `keep their columns: the mapping does not read them as closed orders with the same id. Correct the mapping or, if they are open or have other ids, return each to DynamoDB, as in \`lastro archive restore --order ${id}\`, and run again`,
 };
 
-export const remapNotices = ({ remapped, postponed, kept, lost, itemsLeft }: Tally): string[] => [
+export const remapNotices = ({
+  remapped,
+  moved,
+  retired,
+  postponed,
+  kept,
+  lost,
+  itemsLeft,
+}: Tally & {
+  /** Areas and months that wait for a later run. */
+  readonly postponed: number;
+}): string[] => [
   ...(remapped > 0
     ? [`${remapped} orders that were archived earlier now have the columns of the current mapping`]
+    : []),
+  ...(moved > 0 ? [`${plainCount(moved, 'archived order')} moved to another area or month`] : []),
+  ...(retired > 0
+    ? [
+        `removed the archived rows of ${plainCount(retired, 'restored order')} that the mapping reads as open or under another id`,
+      ]
     : []),
   ...[...lost].map(
     ([key, { orders, example }]) =>

@@ -1,8 +1,11 @@
+import type { Lake } from '../../lake/lake.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { type BatchTables, batchTables } from '../journal/batch-tables.ts';
 import { deskSource } from '../journal/batches.ts';
+import { rowAreaSql, rowMonthSql } from '../journal/moves.ts';
 import { type ArchivedVersion, versionsOf } from '../journal/versions.ts';
+import { currentVersions } from '../table/read-versions.ts';
 
 export type RestoreSelection = {
   /** The DynamoDB table that is written to. */
@@ -29,10 +32,13 @@ type Selected = {
 };
 
 /**
- * Selects the newest archived version of each requested order, whatever its deletion outcome. The caller
+ * Selects the current archived version of each requested order, whatever its deletion outcome. The caller
  * checks whether it is in DynamoDB.
  */
-export const selectVersions = async (db: Db, selection: RestoreSelection): Promise<Selected> => {
+export const selectVersions = async (
+  { pool: db, lake }: { pool: Db; lake: Lake },
+  selection: RestoreSelection,
+): Promise<Selected> => {
   const { orderIds, fromTable, areaId, month } = selection;
   const tables = await batchTables(db);
   const source = sourceTable(tables, selection);
@@ -45,7 +51,8 @@ export const selectVersions = async (db: Db, selection: RestoreSelection): Promi
     (month === undefined || version.month.getTime() === month.getTime());
   const firstTable = (version: ArchivedVersion): string => tables.get(version.batchId)?.first ?? '';
 
-  const selected: Selected = { versions: [], missing: [], foreign: new Map() };
+  const selected: Omit<Selected, 'versions'> = { missing: [], foreign: new Map() };
+  const orders: ArchivedVersion[][] = [];
   for (const id of orderIds ?? (await archivedIds(db, selection))) {
     // `tables` has the batches that were verified when this restore began. Versions in a batch verified since
     // are left to the next restore.
@@ -56,14 +63,14 @@ export const selectVersions = async (db: Db, selection: RestoreSelection): Promi
     if (own) {
       // `own` was archived from the requested DynamoDB table. If that table is a copy and the batch of `own`
       // first came from the original, later versions archived from the original are restored to the copy too.
-      const latest = versions.find((each) => isOwn(each) || firstTable(each) === firstTable(own));
-      selected.versions.push(latest ?? own);
+      orders.push(versions.filter((each) => isOwn(each) || firstTable(each) === firstTable(own)));
     } else if (newest) {
       selected.foreign.set(id, firstTable(newest));
-      if (orderIds && fromTable === undefined) selected.versions.push(newest);
+      if (orderIds && fromTable === undefined)
+        orders.push(versions.filter((each) => firstTable(each) === firstTable(newest)));
     } else selected.missing.push(id);
   }
-  return selected;
+  return { ...selected, versions: await currentVersions(lake, orders) };
 };
 
 /**
@@ -84,7 +91,7 @@ const sourceTable = (
 const archivedIds = async (db: Db, { areaId, month }: RestoreSelection): Promise<string[]> => {
   const { rows } = await db.query<{ id: string }>(
     `SELECT DISTINCT r.ordem_id AS id FROM archive_receipts r JOIN archive_batches b USING (batch_id)
-     WHERE r.ordem_id IS NOT NULL AND b.source <> $3 AND ($1::text IS NULL OR b.area_id = $1) AND ($2::date IS NULL OR b.month = $2)
+     WHERE r.ordem_id IS NOT NULL AND b.source <> $3 AND ($1::text IS NULL OR ${rowAreaSql} = $1) AND ($2::date IS NULL OR ${rowMonthSql} = $2)
      ORDER BY 1`,
     [areaId ?? null, month?.toISOString().slice(0, 10) ?? null, deskSource],
   );

@@ -5,17 +5,26 @@ import { requireCurrentDatabase } from '../../platform/journal/state.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import type { OrdersTable } from '../dynamodb/orders-table.ts';
+import { type Condition, unchangedCondition } from '../dynamodb/orders-table.ts';
+import { findChangedOrder } from '../erasure/changed-orders.ts';
+import { openReturns } from '../erasure/traces.ts';
 import { type Item, itemHash } from '../items/item.ts';
+import { itemOf } from '../items/row-codec.ts';
 import { type ArchivedVersion, versionsOf } from '../journal/versions.ts';
 import { splitOrder } from '../mapping/item-keys.ts';
+import type { TableMapping } from '../mapping/mapping.ts';
+import { asWhole, isPartialOver, laidOver } from '../mapping/partial-write.ts';
+import { currentFirst } from '../table/current-version.ts';
 import { readVersions } from '../table/read-versions.ts';
-import { liveState, putItems } from './order-items.ts';
+import { liveState, putItems, readLive } from './order-items.ts';
+import { misplacedOrder } from './remap-row.ts';
 import { type RestoreSelection, selectVersions } from './restore-selection.ts';
 
 type RestoreDeps = {
   readonly pool: Pool;
   readonly lake: Lake;
   readonly table: OrdersTable;
+  readonly mapping?: TableMapping | undefined;
   readonly journal: Journal;
   readonly clock: () => Date;
 };
@@ -37,13 +46,14 @@ export type RestoreRequest = RestoreSelection & {
 export type Restored = {
   readonly orderId: string;
   /**
-   * The result of restoring the order. `there already`: DynamoDB has the identical version. `newer`: DynamoDB
-   * has another version, which is kept.
+   * The result of restoring the order. `there already`: DynamoDB has the identical version. `newer` and `older`:
+   * DynamoDB has another version, which is kept.
    */
   readonly outcome:
     | 'restored'
     | 'there already'
     | 'newer'
+    | 'older'
     | 'not archived'
     | 'would be restored'
     | 'of another table';
@@ -57,14 +67,16 @@ export type Restored = {
 };
 
 /**
- * Restores archived orders to DynamoDB exactly as they were, never overwriting an existing order. Each order
+ * Restores the current version of archived orders to DynamoDB. It overwrites nothing but a partial write, which the
+ * restored order then includes. Each order
  * is recorded as restored before it is written, so that no run archives it within `keepDays`, even after a
  * crash. The archive keeps the order's row and receipt, so archiving it again unchanged only deletes it from
  * DynamoDB.
  */
 export async function* restoreOrders(deps: RestoreDeps, request: RestoreRequest): AsyncGenerator<Restored> {
   await requireCurrentDatabase(deps.journal);
-  const wanted = await selectVersions(deps.pool, request);
+  const wanted = await selectVersions(deps, request);
+  const { isChanged } = await openReturns(deps.journal, () => {});
   let marked = 0;
   for (const orderId of wanted.missing) yield { orderId, outcome: 'not archived' };
   const taken = new Set(wanted.versions.map(({ orderId }) => orderId));
@@ -73,18 +85,23 @@ export async function* restoreOrders(deps: RestoreDeps, request: RestoreRequest)
   for await (const { version, item } of readVersions(deps.lake, wanted.versions)) {
     request.signal?.throwIfAborted();
     const { orderId } = version;
-    const itemsLeft = await countItemsLeft(deps, version, item);
+    if (isChanged(orderId) && (await isOutdatedByErasure(deps, version, item))) {
+      yield { orderId, outcome: 'not archived' };
+      continue;
+    }
+
+    const archived = asWhole(item);
+    const itemsLeft = await countItemsLeft(deps, version, archived);
     const details = { otherTable: wanted.foreign.get(orderId), ...(itemsLeft > 0 && { itemsLeft }) };
-    const live = await stateOf(deps.table, version, item);
-    if (live !== 'absent' || request.dryRun) {
-      const outcomes = { same: 'there already', other: 'newer', absent: 'would be restored' } as const;
-      yield { orderId, outcome: outcomes[live], ...details };
+    const write = await planWrite(deps, version, archived);
+    if (typeof write === 'string' || request.dryRun) {
+      yield { orderId, outcome: typeof write === 'string' ? write : 'would be restored', ...details };
       continue;
     }
 
     await mark(deps, version, request);
-    const isOurs = await putOrder(deps.table, version, item);
-    if (isOurs) await markPut(deps, version);
+    const isOurs = await putOrder(deps.table, write);
+    if (isOurs) await markPut(deps, version, archived);
     if (++marked % ordersPerSegment === 0) await publishJournal(deps.journal);
     yield { orderId, outcome: isOurs ? 'restored' : 'newer', ...details };
   }
@@ -108,28 +125,72 @@ const countItemsLeft = async (
   return keys.size;
 };
 
-const stateOf = async (
-  table: OrdersTable,
-  { orderId, hash }: ArchivedVersion,
+/** Whether the order's current version is one that an erasure changed, and that has no receipt. */
+const isOutdatedByErasure = async (
+  { pool, lake }: RestoreDeps,
+  version: ArchivedVersion,
   item: Item,
-): ReturnType<typeof liveState> => {
-  if (table.byKey) return liveState(table.byKey, item);
-
-  const [live] = (await table.get([orderId])).items;
-  if (!live) return 'absent';
-  return itemHash(live) === hash ? 'same' : 'other';
+): Promise<boolean> => {
+  const changed = await findChangedOrder({ db: pool, lake }, version.orderId);
+  return (
+    changed !== undefined &&
+    currentFirst({ item: itemOf(changed), archivedAt: changed.arquivado_em }, { ...version, item }) < 0
+  );
 };
 
-/** Writes an order, and returns whether DynamoDB now has the archived version. */
-const putOrder = async (table: OrdersTable, { hash }: ArchivedVersion, item: Item): Promise<boolean> => {
-  if (table.byKey) return putItems(table.byKey, item);
+type Write = { readonly order: Item; readonly over?: Condition };
+
+/** Decides what to write for an archived order, or why nothing is written. */
+const planWrite = async (
+  { pool, table, mapping }: RestoreDeps,
+  version: ArchivedVersion,
+  archived: Item,
+): Promise<Write | 'there already' | 'newer' | 'older'> => {
+  const state = table.byKey && (await liveState(table.byKey, archived));
+  if (state === 'same') return 'there already';
+
+  const live = state === 'absent' ? undefined : await readLive(table, archived);
+  if (!live) return { order: archived };
+
+  const hash = itemHash(live);
+  if (hash === itemHash(archived)) return 'there already';
+
+  const isArchived = (await versionsOf(pool, version.orderId)).some((each) => each.hash === hash);
+  const isPartial = isPartialOver(live, archived);
+  const whole = isPartial ? laidOver(live, archived, mapping) : live;
+  const isNewer =
+    !isArchived &&
+    currentFirst({ item: whole ?? live, archivedAt: null }, { ...version, item: archived }) < 0;
+
+  // A partial write is replaced only if the archive or the restored order has its content.
+  const order = isArchived ? archived : isNewer && whole && asWhole(whole);
+  const over =
+    isPartial && order && unchangedCondition(splitOrder(live)[0], Object.keys(splitOrder(order)[0]));
+  if (over) return { order, over };
+  return isNewer ? 'newer' : 'older';
+};
+
+/** Writes an order, and returns whether DynamoDB now has it. */
+const putOrder = async (table: OrdersTable, { order, over }: Write): Promise<boolean> => {
+  if (table.byKey) return putItems(table.byKey, order, over);
 
   // If the id exists, either another writer created it, or an earlier attempt succeeded and its response was lost.
-  const put = await table.put(item);
-  return put.outcome === 'put' || (put.found !== undefined && itemHash(put.found) === hash);
+  const put = await table.put(order, over);
+  return put.outcome === 'put' || (put.found !== undefined && itemHash(put.found) === itemHash(order));
 };
 
-const markPut = async ({ pool, clock }: RestoreDeps, { orderId }: ArchivedVersion): Promise<void> => {
+const markPut = async (
+  { pool, clock, mapping }: RestoreDeps,
+  { orderId }: ArchivedVersion,
+  order: Item,
+): Promise<void> => {
+  // The next run reads the batch again, and removes a row that this mapping would not have archived.
+  if (misplacedOrder(order, mapping)) {
+    await pool.query(
+      'UPDATE archive_batches SET mapping_hash = NULL WHERE batch_id IN (SELECT batch_id FROM archive_receipts WHERE ordem_id = $1)',
+      [orderId],
+    );
+  }
   await pool.query('UPDATE archive_restores SET put_at = $2 WHERE ordem_id = $1', [orderId, clock()]);
 };
 

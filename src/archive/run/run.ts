@@ -1,6 +1,6 @@
 import { mkdir, mkdtempDisposable } from 'node:fs/promises';
 import { join } from 'node:path';
-import { declareViews, ensureTable, requireTransactions, setProperties } from '../../lake/lake.ts';
+import { declareViews, ensureTable, loadTable, requireTransactions, setProperties } from '../../lake/lake.ts';
 import { openSerialQueue } from '../../platform/concurrency.ts';
 import { openDuckDb } from '../../platform/duckdb/session.ts';
 import { ExpectedError } from '../../platform/errors.ts';
@@ -14,6 +14,7 @@ import { type ArchiveRun, type Counts, noCounts, pipeline, sourceOf } from '../j
 import { deskKeysProperty } from '../mapping/desk-key.ts';
 import { currentArchivedOrders } from '../table/current-view.ts';
 import { refreshOrderLookup } from '../table/lookup-index.ts';
+import { listedOutdated } from '../table/outdated-versions.ts';
 import { archivedOrdersDefinition, archivedOrdersTable } from '../table/schema.ts';
 import { openLocalCopies } from '../writing/compact.ts';
 import type { ArchiveDeps, ArchiveRequest, Limits, Report } from '../writing/dependencies.ts';
@@ -166,7 +167,17 @@ const archiveAll = async (
     remove: openSerialQueue(),
   };
   const { signal } = request;
-  const context: RunContext = { deps, run, session, rebuilder, queues, counts, knownNames, signal };
+  const context: RunContext = {
+    deps,
+    run,
+    session,
+    rebuilder,
+    queues,
+    counts,
+    knownNames,
+    usedIdKinds: [],
+    signal,
+  };
   const faults: VerificationError[] = [];
   const collect = async (work: Promise<void>): Promise<void> => {
     try {
@@ -187,7 +198,10 @@ const archiveAll = async (
     if (deps.mapping) await recordTableKey(deps.pool, run.table, deps.mapping);
     if (counts.changed > 0 && counts.removed === 0) deps.report?.notice?.(everyDeletionRefused);
     await remapArchived(context);
-    if (counts.batches + counts.remapped > 0) await refreshLookup(context);
+    const isLookupStale =
+      counts.batches + counts.remapped > 0 ||
+      !listedOutdated(await loadTable(deps.lake, archivedOrdersTable));
+    if (isLookupStale) await refreshLookup(context);
   } finally {
     await rebuilder.close();
     await (await opened)?.close();

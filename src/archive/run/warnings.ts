@@ -4,7 +4,6 @@ import { type Item, textOf } from '../items/item.ts';
 import type { OrderRow } from '../items/row-codec.ts';
 import { openAmountFaults } from '../mapping/amount.ts';
 import type { TableMapping } from '../mapping/mapping.ts';
-import { openEmptyKinds } from '../mapping/report-rows.ts';
 import { archivedOrdersTable } from '../table/schema.ts';
 
 /** Limits the distinct statuses and causes that are reported, since free text could yield one for each order. */
@@ -33,8 +32,8 @@ type Judged = { readonly id: string; readonly item: Item } & (
 type Skipped = { readonly id: string; readonly fault: string };
 
 /**
- * Tells the operator about the orders of one run or plan: those that were skipped, and the report kinds that would be
- * empty. If no closed order can be read, the table has another shape, and each cause is named only once.
+ * Tells the operator about the orders of one run or plan: those that were skipped, and why. If no closed order can be
+ * read, the table has another shape, and each cause is named only once.
  */
 export const openWarnings = (
   table: string,
@@ -42,7 +41,7 @@ export const openWarnings = (
   notice: (message: string) => void,
 ) => {
   const adopt = `\`lastro archive adopt ${table}\``;
-  const emptyKinds = openEmptyKinds();
+
   const amounts = openAmountFaults();
   const misfits = openMisfits(mapping);
   const statuses = new Set<string>();
@@ -73,7 +72,6 @@ export const openWarnings = (
   };
 
   const add = (order: Judged): void => {
-    if (order.verdict === 'due') emptyKinds.add(order.row);
     if (order.verdict === 'due' && order.itemsLeft) noticeItemsLeft(order.id, order.itemsLeft);
     amounts.add(order.item);
     misfits.addOrder(order.item);
@@ -94,11 +92,6 @@ export const openWarnings = (
       notice(note);
     }
 
-    const empty = emptyKinds.kinds();
-    if (empty.length > 0)
-      notice(
-        `these report kinds have no rows for the due orders: ${empty.join(', ')}. If the items have that data, map it with ${adopt}; the next run then corrects the archived orders too`,
-      );
     if (held === undefined || causes.size + statuses.size === 0) return;
 
     // A few faulty orders among recent ones are named, because somebody has to correct each of them.

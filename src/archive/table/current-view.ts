@@ -1,5 +1,6 @@
 import type { LakeView } from '../../lake/lake.ts';
-import { archivedOrdersTable, newestFirstSql } from './schema.ts';
+import { isCurrentSql, updateTimeSql } from './current-version.ts';
+import { archivedOrdersTable } from './schema.ts';
 
 /** SQL for the cents at a path of an order's metadata. DuckDB keeps the quotes of a JSON string, and Trino does not. */
 const centsAt = (path: string): string =>
@@ -15,10 +16,14 @@ SELECT ordem_id, area_id, contrato_id, cliente_requisitante_id, data_criacao, st
   CAST(CAST(centavos AS DECIMAL(20, 0)) * CAST('0.01' AS DECIMAL(3, 2)) AS DECIMAL(20, 2)) AS valor, versao, arquivado_em
 FROM (
   SELECT ordem_id, area_id, contrato_id, cliente_requisitante_id, data_criacao, status_ordem, versao, arquivado_em,
-    coalesce(${centsAt('$._atributos.valor_centavos')},
-      ${centsAt('$.valor_centavos')}) AS centavos,
-    row_number() OVER (PARTITION BY ordem_id ORDER BY ${newestFirstSql}) AS lugar
-  FROM ${archivedOrdersTable}
-) versoes
-WHERE lugar = 1`,
+    centavos, ${isCurrentSql} AS atual
+      FROM (
+        SELECT ordem_id, area_id, contrato_id, cliente_requisitante_id, data_criacao, status_ordem, versao, arquivado_em,
+          hash_versao, ${updateTimeSql} AS atualizada_em,
+          coalesce(${centsAt('$._atributos.valor_centavos')},
+            ${centsAt('$.valor_centavos')}) AS centavos
+        FROM ${archivedOrdersTable}
+      ) versoes
+    ) classificadas
+    WHERE atual`,
 };

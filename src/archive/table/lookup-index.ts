@@ -276,6 +276,6 @@ export const refreshOrderLookup = async (deps: FencedDeps, signal?: AbortSignal)
     await commit(deps, { fence: deps.fence }, [{ table: lookup, append: add }]);
   }
 
-  await recordOutdated(deps, { archive, plan }, signal);
+  await recordOutdated(deps, { archive, plan, planOrders: (ids) => planOrders(deps, archive, ids) }, signal);
   return missing.length;
 };

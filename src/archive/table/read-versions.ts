@@ -1,7 +1,9 @@
 import { type Lake, loadTable } from '../../lake/lake.ts';
 import { type Item, itemHash } from '../items/item.ts';
 import { itemOf } from '../items/row-codec.ts';
+import { deskSource } from '../journal/batches.ts';
 import type { ArchivedVersion } from '../journal/versions.ts';
+import { currentFirst } from './current-version.ts';
 import { rowsOfFile, windowFiles } from './reader.ts';
 import { archivedOrdersTable } from './schema.ts';
 
@@ -14,6 +16,8 @@ export async function* readVersions(
   lake: Lake,
   versions: readonly ArchivedVersion[],
 ): AsyncGenerator<{ version: ArchivedVersion; item: Item }> {
+  if (versions.length === 0) return;
+
   const table = await loadTable(lake, archivedOrdersTable);
   const windows = Map.groupBy(versions, ({ areaId, month }) => `${areaId}\n${month.toISOString()}`);
   for (const [first, ...more] of windows.values()) {
@@ -38,3 +42,28 @@ export async function* readVersions(
     if (missing) throw new Error(`order ${missing.orderId} cannot be read back from ${archivedOrdersTable}`);
   }
 }
+
+/**
+ * Chooses the current one of each order's versions, which are given with the last archived first. Only orders with
+ * several versions are read. A desk order is always archived as it last was.
+ */
+export const currentVersions = async (
+  lake: Lake,
+  orders: readonly (readonly ArchivedVersion[])[],
+): Promise<ArchivedVersion[]> => {
+  const isContested = (versions: readonly ArchivedVersion[]): boolean =>
+    versions.length > 1 && versions.every(({ source }) => source !== deskSource);
+
+  const times = new Map<ArchivedVersion, Item>();
+  for await (const { version, item } of readVersions(lake, orders.filter(isContested).flat())) {
+    times.set(version, item.data_atualizacao ? { data_atualizacao: item.data_atualizacao } : {});
+  }
+
+  const ranked = (version: ArchivedVersion) => ({
+    item: times.get(version) ?? {},
+    archivedAt: version.archivedAt,
+  });
+  return orders.flatMap((versions) =>
+    versions.toSorted((one, other) => currentFirst(ranked(one), ranked(other))).slice(0, 1),
+  );
+};

@@ -2,6 +2,7 @@ import type { AsyncBuffer } from 'hyparquet';
 import { type Predicate, planFiles, readLocation, type ScanFile, type Table } from '../../lake/lake.ts';
 import type { Store } from '../../platform/store/store.ts';
 import { monthOf } from '../eligibility.ts';
+import type { Window } from '../journal/batches.ts';
 import { type ArchivedRow, openArchivedFile } from './parquet-reader.ts';
 
 /** The rows of a data file, a row group at a time. */
@@ -26,8 +27,6 @@ export const bufferOf = (store: Store, { path, bytes }: { path: string; bytes: n
     return copy;
   },
 });
-
-type Window = { readonly areaId: string; readonly month: Date };
 
 /**
  * Returns the current Iceberg data files of an area and month, with the delete files that apply to them. Files whose

@@ -40,8 +40,5 @@ export const archivedOrdersDefinition: TableDefinition = {
   sortBy: [{ column: 'cliente_requisitante_id' }, { column: 'data_criacao' }],
 };
 
-/** The SQL ordering of an order's archived versions. */
-export const newestFirstSql = 'versao DESC NULLS LAST, arquivado_em DESC, hash_versao';
-
 /** Returns the key prefix shared by all folders that a table of this name has ever had. */
 export const folderPrefixOf = (table: string): string => `warehouse/${table.replace('.', '/')}-`;

@@ -20,10 +20,12 @@ import { hashBytes } from '../items/item.ts';
 import { deskSource } from '../journal/batches.ts';
 import { pipeline } from '../journal/runs.ts';
 import { compactOrderLookup, refreshOrderLookup } from '../table/lookup-index.ts';
+import type { ArchivedRow } from '../table/parquet-reader.ts';
 import { archivedOrdersTable } from '../table/schema.ts';
 import { rowGroupSize } from './parquet.ts';
 import { openRebuilder, type Rebuilder } from './verify-pool.ts';
 import type { RebuiltRows } from './verify-rows.ts';
+import { rebuildRows } from './verify-rows.ts';
 
 export type MaintenanceDeps = {
   readonly pool: Pool;
@@ -142,11 +144,15 @@ const windowStates = async ({ pool }: MaintenanceDeps): Promise<Map<string, Wind
 /** A checksum of a set of rows that depends neither on their sequence nor on which files hold them. */
 type Sum = { rows: number; low: bigint; high: bigint };
 
-/** Checks that two sets of files hold the same items and archiving times. @throws ExpectedError */
+/** Checks that two sets of files hold the same items and archiving times, apart from `dropped`. @throws ExpectedError */
 export const requireSameOrders = async (
   rebuilder: Rebuilder,
   { store }: Lake,
-  { remove, add }: { remove: readonly DataFile[]; add: readonly DataFile[] },
+  {
+    remove,
+    add,
+    dropped = [],
+  }: { remove: readonly DataFile[]; add: readonly DataFile[]; dropped?: readonly ArchivedRow[] },
 ): Promise<void> => {
   const sumOf = async (files: readonly DataFile[]): Promise<Sum> => {
     const sum: Sum = { rows: 0, low: 0n, high: 0n };
@@ -160,6 +166,7 @@ export const requireSameOrders = async (
     return sum;
   };
   const [before, after] = [await sumOf(remove), await sumOf(add)];
+  addRows(after, rebuildRows(dropped));
   if (before.rows !== after.rows || before.low !== after.low || before.high !== after.high) {
     throw refusal(
       `compaction would change the data: ${remove.length} files with ${before.rows} orders became ${add.length} files with ${after.rows} orders, and the checksums or counts differ`,

@@ -8,6 +8,7 @@ import { monthText } from '../eligibility.ts';
 import { hashBytes, type Item, itemHash } from '../items/item.ts';
 import { itemOf } from '../items/row-codec.ts';
 import type { Batch } from '../journal/batches.ts';
+import { windowsOf } from '../journal/batches.ts';
 import { type Outcome, openOutcomes, type Receipts, receiptsOf, saltBytes } from '../journal/receipts.ts';
 import { merkleRoot } from '../receipts/merkle.ts';
 import { leafOf, readStatement, type Statement, signStatement } from '../receipts/receipt.ts';
@@ -53,12 +54,15 @@ export class VerificationError extends ExpectedError {
 
 type VerifyDeps = { readonly lake: Lake; readonly db: Db };
 
-/** Returns a batch's own files, or all files of its area and month if it has been compacted. */
+/** Returns a batch's own files, or all files of its areas and months if its rows have been rewritten. */
 export const batchFiles = async (
   lake: Lake,
   batch: Batch,
 ): Promise<Awaited<ReturnType<typeof windowFiles>>> => {
-  const live = await windowFiles(lake, await loadTable(lake, archivedOrdersTable), batch);
+  const table = await loadTable(lake, archivedOrdersTable);
+  const live = (
+    await Promise.all(windowsOf([batch]).map((window) => windowFiles(lake, table, window)))
+  ).flat();
   const own = live.filter(({ path }) => batch.files.includes(path));
   return own.length > 0 && own.length === batch.files.length ? own : live;
 };

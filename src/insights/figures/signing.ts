@@ -24,7 +24,18 @@ const outcomes = (['signed', 'withdrawn', 'expired', 'refused'] as const).map(
     `count(*) FILTER (WHERE ${stateConditions({ state }, (name) => `'${name}'`).join(' AND ')})::int AS ${state}`,
 );
 
-const amounts = `count(*)::int AS orders, coalesce(sum(valor_centavos), 0)::float8 AS "amountCents",
+const endedUnsigned = `state IN ('withdrawn', 'expired', 'refused', 'cancelled', 'timed_out')`;
+
+/**
+ * The period's orders. One that ended unsigned `is_replaced` if its contract has a later order, or one that did not end
+ * unsigned.
+ */
+const periodOrders = `(SELECT *, ${endedUnsigned} AND contrato_id IS NOT NULL
+    AND row_number() OVER (PARTITION BY area_id, contrato_id ORDER BY ${endedUnsigned}, envelope_id DESC) > 1 AS is_replaced
+  FROM order_states WHERE ${within}) o`;
+
+const amounts = `count(*)::int AS orders,
+  coalesce(sum(valor_centavos) FILTER (WHERE NOT is_replaced), 0)::float8 AS "amountCents",
   ${outcomes.join(', ')}, count(*) FILTER (WHERE state = 'not_tracked')::int AS "notTracked",
   count(signing_state)::int AS quorum,
   coalesce(sum(valor_centavos) FILTER (WHERE is_signed), 0)::float8 AS "signedCents"`;
@@ -35,7 +46,7 @@ const timeToSign = (share: number): string => `percentile_disc(${share}) WITHIN 
 
 const totalOf = async (db: Db, period: Period): Promise<Amounts> => {
   const { rows } = await db.query<Amounts>(
-    `SELECT ${amounts}, ${timeToSign(0.5)} AS "medianMs", ${timeToSign(0.9)} AS "p90Ms" FROM order_states WHERE ${within}`,
+    `SELECT ${amounts}, ${timeToSign(0.5)} AS "medianMs", ${timeToSign(0.9)} AS "p90Ms" FROM ${periodOrders}`,
     values(period),
   );
   if (!rows[0]) throw new Error('expected one row of totals');
@@ -63,7 +74,7 @@ const groupsOf = async (
   const { rows } = await db.query<Figures['byArea'][number] & { grouped: string }>(
     `SELECT CASE WHEN area_id IS NOT NULL THEN 'area' WHEN plataforma_id IS NOT NULL THEN 'platform' ELSE 'method' END AS grouped,
        coalesce(area_id, plataforma_id, meio_assinatura_id) AS key, ${amounts}
-     FROM order_states WHERE ${within}
+     FROM ${periodOrders}
      GROUP BY GROUPING SETS ((area_id), (plataforma_id), (meio_assinatura_id)) ORDER BY "signedCents" DESC, key`,
     values(period),
   );

@@ -146,6 +146,8 @@ describe("a customer's list of orders", () => {
     const [titles, ...rows] = await readSheet(Buffer.from(await (await download()).arrayBuffer()));
     expect(titles).toEqual([
       'Contrato',
+      'Papel do cliente',
+      'Tomador',
       expect.stringMatching(/^Criada em/),
       'Valor (R$)',
       'Situação',
@@ -155,11 +157,29 @@ describe("a customer's list of orders", () => {
       'Ordem',
     ]);
     expect(rows.map(([contract]) => contract)).toEqual(['refused', 'open', 'archived']);
-    expect(rows[1]?.slice(2, 5)).toEqual([
+    expect(rows[1]?.slice(4, 7)).toEqual([
       73_000,
       'Aguarda assinaturas',
       expect.stringMatching(/^\p{L}.*, /u),
     ]);
+  });
+
+  it('names the borrower of what a customer guarantees, and totals that apart', async () => {
+    const guarantor = demo('expired_membership').company.cnpj;
+    const guarantors = [{ type: 'company' as const, document: guarantor }];
+    await desk.decide(orderOf('joint', { contractId: 'guaranteed', amountCents: 5_000_000, guarantors }));
+    await desk.decide(orderOf('expired_membership', { contractId: 'borrowed', amountCents: 100_000 }));
+
+    expect((await list({}, await tokenOf(guarantor))).body).toMatchObject({
+      items: [
+        { contractId: 'borrowed', role: 'borrower' },
+        { contractId: 'guaranteed', role: 'guarantor', borrower: 'Aurora Alimentos S.A.' },
+      ],
+      totals: {
+        borrower: { orders: 1, amountCents: 100_000, signedCents: 0 },
+        guarantor: { orders: 1, amountCents: 5_000_000, signedCents: 0 },
+      },
+    });
   });
 
   it('is refused once the right to the customer is withdrawn', { tags: ['long'] }, async () => {

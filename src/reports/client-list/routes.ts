@@ -18,7 +18,7 @@ import { refused } from '../requests/body.ts';
 import { periodViolations } from '../requests/parse.ts';
 import { fingerprint } from '../requests/submit.ts';
 import { mayAccessFile, rightsFor } from '../rights.ts';
-import { isSortKey, listedKind, readPage } from './read-page.ts';
+import { isSortKey, listedKind, listedKindName, readPage } from './read-page.ts';
 import { type ClientList, clientListRequestSchema, clientListSchema } from './schema.ts';
 
 export type ClientListDeps = { readonly db: Pool; readonly clock: () => Date; readonly maker: ReportMaker };
@@ -108,7 +108,7 @@ const listClientOrders = async (
   if (violations.length > 0) throw refused(violations);
 
   const request: ReportRequest = {
-    kind: listedKind.name,
+    kind: listedKindName,
     parameters: clientId === undefined ? {} : { clientId },
     ...(from && { from }),
     ...(to && { to }),
@@ -119,7 +119,7 @@ const listClientOrders = async (
 
   if (!maker.withRows) throw new Error('expected a report maker that reads rows');
   const page = await maker.withRows(
-    { kind: listedKind, request, viewer, signal },
+    { kind: listedKind(clientId === undefined ? viewer.clients : [clientId]), request, viewer, signal },
     async ({ connection, coverage }) => ({
       ...(await readPage(connection, { after, limit, contract })),
       coverage,

@@ -32,6 +32,12 @@ const clientOrderSchema = z
     contractId: z.string().nullable(),
     createdAt: z.string().describe('RFC 3339, UTC.'),
     amountCents: z.int().nullable(),
+    role: z
+      .enum(['borrower', 'guarantor', 'participant'])
+      .describe(
+        "The customer's part in the order. A `participant` neither borrows nor guarantees, such as a company's representative.",
+      ),
+    borrower: z.string().describe("The requester's name, or their id where the order has no name."),
     state: z.string().describe("A desk order's `state`, or the status of an order from DynamoDB."),
     stateText: z.string().describe('The state in Portuguese.'),
     awaitsSignature: z.boolean(),
@@ -47,6 +53,12 @@ const clientOrderSchema = z
   })
   .meta({ title: 'ClientOrder' });
 
+const roleTotalSchema = z.object({
+  orders: z.int(),
+  amountCents: z.int().describe('The sum of their amounts, in any state.'),
+  signedCents: z.int().describe('The sum of the amounts of those that were signed.'),
+});
+
 const example = {
   clients: [{ clientId: '12ABC34501DE35', name: 'Metalúrgica Aurora Ltda' }],
   items: [
@@ -55,6 +67,8 @@ const example = {
       contractId: 'CCB-2026-0418',
       createdAt: '2026-11-22T12:00:00.000Z',
       amountCents: 7_300_000,
+      role: 'borrower' as const,
+      borrower: 'Metalúrgica Aurora Ltda',
       state: 'awaiting_signatures',
       stateText: 'Aguarda assinaturas',
       awaitsSignature: true,
@@ -64,6 +78,10 @@ const example = {
     },
   ],
   total: 1,
+  totals: {
+    borrower: { orders: 1, amountCents: 7_300_000, signedCents: 0 },
+    guarantor: { orders: 0, amountCents: 0, signedCents: 0 },
+  },
   awaiting: 1,
   next: null,
   coverage: { until: '2026-11-23T12:00:00.000Z', sources: ['desk' as const, 'archive' as const] },
@@ -76,6 +94,9 @@ export const clientListSchema = z
       .describe("The token's `clients`. A company has a name once the desk has had an order of it."),
     items: z.array(clientOrderSchema),
     total: z.int().describe('The orders on all pages.'),
+    totals: z
+      .object({ borrower: roleTotalSchema, guarantor: roleTotalSchema })
+      .describe('What the customer borrows and what they guarantee, on all pages.'),
     awaiting: z.int().describe('Those of `total` that await a signature.'),
     next: z.string().nullable(),
     coverage: reportSchema.shape.coverage,

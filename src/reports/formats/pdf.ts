@@ -9,12 +9,14 @@ import { plainCount } from '../../shared/wording/counted.ts';
 import { quantity } from '../../shared/wording/formats.ts';
 import { skippedItemsWords } from '../../shared/wording/skipped-items.ts';
 import type { Coverage, DocumentNumber } from '../contract.ts';
+import { role } from '../kinds/client-role.ts';
 import { area, requester } from '../kinds/columns.ts';
 import { amount } from '../kinds/outcome.ts';
 import { statusWords } from '../kinds/words.ts';
 import { jsonInWords } from './json-words.ts';
 import type { Row } from './page-layout.ts';
 import type { PdfHead, Total } from './pages.ts';
+import { roleOrderSql } from './spreadsheet.ts';
 
 /**
  * Maximum rows in a PDF: several hundred pages. Nobody reads more on paper, and a PDF viewer must load all
@@ -153,7 +155,10 @@ const cellText = ({ name, type }: OutputColumn): string => {
   }
 };
 
-/** Returns the number of orders and their amount, in all and per status. An order may have several rows. */
+/**
+ * Returns the number of orders and their amount, in all and per status. An order may have several rows. A customer's
+ * totals are by their role, and have no sum over all roles.
+ */
 const readTotals = async ({ connection, columns, expectedRows }: OutputFile): Promise<Total[]> => {
   if (expectedRows === 0) return [];
 
@@ -162,11 +167,12 @@ const readTotals = async ({ connection, columns, expectedRows }: OutputFile): Pr
   const count = has('ordens') ? 'sum(ordens)' : 'count(DISTINCT ordem_id)';
   const status = has('situacao') ? 'situacao' : 'status_ordem';
   const cents = has(amount.name) ? amount.name : 'NULL::BIGINT';
+  const group = has(role.name) ? role.name : 'NULL::VARCHAR';
   const found = await allRows(
     connection,
-    `SELECT grouping(${status}) = 1 AS is_all, ${status} AS status, ${count}::INTEGER AS orders,
+    `SELECT grouping(${status}) = 1 AS is_all, ${group} AS role, ${status} AS status, ${count}::INTEGER AS orders,
        ${moneySql(`sum(${cents})`)} AS amount, (count(*) - count(${cents}))::INTEGER AS without_amount
-     FROM printed_rows GROUP BY ROLLUP (${status}) ORDER BY is_all DESC, orders DESC, status`,
+     FROM printed_rows GROUP BY role, ROLLUP (${status}) ORDER BY ${roleOrderSql('role')}, is_all DESC, orders DESC, status`,
   );
 
   return found.map((row) => {
@@ -174,11 +180,12 @@ const readTotals = async ({ connection, columns, expectedRows }: OutputFile): Pr
     const missing = row.without_amount
       ? ` (${Number(row.without_amount).toLocaleString('pt-BR')} sem valor)`
       : '';
-    const hasOtherRowCount = row.is_all && row.orders !== expectedRows;
+    const hasOtherRowCount = row.is_all && !row.role && row.orders !== expectedRows;
+    const total = row.role ? `Total como ${String(row.role).toLowerCase()}` : 'Total';
     const rowCount = hasOtherRowCount ? `em ${quantity(expectedRows, 'linha', 'linhas')}` : undefined;
 
     return {
-      label: `${row.is_all ? 'Total' : (statusWords[key] ?? key)}:`,
+      label: `${row.is_all ? total : (statusWords[key] ?? key)}:`,
       figure: quantity(Number(row.orders), 'ordem', 'ordens'),
       detail: row.amount ? `${row.amount}${missing}` : rowCount,
     };

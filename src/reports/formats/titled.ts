@@ -1,9 +1,11 @@
 import { quoteName, quoteText } from '../../platform/duckdb/session.ts';
 import type { OutputColumn, OutputFile } from '../../platform/io/writers/report-file.ts';
 import type { ReportRequest } from '../contract.ts';
-import { area } from '../kinds/columns.ts';
+import { area, status } from '../kinds/columns.ts';
 import { amount } from '../kinds/outcome.ts';
 import { signedOn } from '../kinds/overview.ts';
+import { statusWords } from '../kinds/words.ts';
+import { jsonWordsFunction, registerJsonWords } from './spreadsheet.ts';
 
 type Titled = { readonly column: OutputColumn; readonly sql: string };
 
@@ -21,12 +23,25 @@ const titledColumn = (
       sql: `(${value} // 100) || printf('${point}%02d', ${value} % 100)`,
     };
   }
-  if (name === area.name && names.size > 0) {
-    const cases = [...names].map(([id, words]) => `WHEN ${quoteText(id)} THEN ${quoteText(words)}`);
+  const words = name === status.name ? Object.entries(statusWords) : name === area.name ? [...names] : [];
+  if (words.length > 0) {
+    const cases = words.map(([id, text]) => `WHEN ${quoteText(id)} THEN ${quoteText(text)}`);
     return {
       column: { name: title, title, type, wraps: true },
       sql: `CASE ${value} ${cases.join(' ')} ELSE ${value} END`,
     };
+  }
+  if (type === 'list' || type === 'json') {
+    return {
+      column: { name: title, title, type: 'text', wraps: true },
+      sql:
+        type === 'list'
+          ? `array_to_string(${value}, ', ')`
+          : `${jsonWordsFunction}(${value}, ${quoteText(name)})`,
+    };
+  }
+  if (type === 'flat') {
+    return { column: { name, title, type }, sql: value };
   }
   if (name === signedOn.name && format === 'xlsx')
     return {
@@ -42,7 +57,8 @@ const titledColumn = (
 };
 
 /**
- * Returns a spreadsheet's rows as people read them: under their Portuguese titles, with amounts in reais and areas by name.
+ * Returns a spreadsheet's rows as people read them: under their Portuguese titles, with amounts in reais, areas by name,
+ * and statuses, lists and JSON in words.
  * `sortColumns` are the columns that `file.rows` sorts by.
  */
 export const withTitles = async (
@@ -51,6 +67,8 @@ export const withTitles = async (
   sortColumns: readonly string[],
   names: ReadonlyMap<string, string>,
 ): Promise<OutputFile> => {
+  registerJsonWords(file.connection);
+
   const titled = file.columns.map((column) => titledColumn(column, request, names));
   const list = [...titled.map(({ column, sql }) => `${sql} AS ${quoteName(column.name)}`), ...sortColumns];
   await file.connection.run(`CREATE TEMP VIEW titled_rows AS SELECT ${list.join(', ')} FROM report_rows`);

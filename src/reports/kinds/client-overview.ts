@@ -1,5 +1,6 @@
 import { quoteText } from '../../platform/duckdb/session.ts';
-import { company, contract, created, orderId, participantNames } from './columns.ts';
+import { borrower, role } from './client-role.ts';
+import { contract, created, orderId, participantNames } from './columns.ts';
 import type { KindColumn, ReportKind } from './kind.ts';
 import { amount, awaitedStatuses, signedBy, signers } from './outcome.ts';
 import { statusWords } from './words.ts';
@@ -28,6 +29,7 @@ export const stateInWords: KindColumn = {
 /** The people asked to sign an open order who have not signed yet. The order may not need all their signatures. */
 export const notSignedBy: KindColumn = {
   name: 'nao_assinaram',
+  ids: 'participant',
   title: 'Ainda não assinaram',
   type: 'list',
   sql: `CASE WHEN ${awaitsSignatureSql}
@@ -44,11 +46,11 @@ const joined = (list: KindColumn): KindColumn => ({
 export const clientOverview: Omit<ReportKind, 'name'> = {
   title: 'Lista de ordens do cliente',
   about:
-    "A customer's list: contract, amount, one state and the participants' names, with Portuguese titles.",
+    "A customer's list: contract, amount, one state, the participants' names, the borrower and the customer's role, with Portuguese titles.",
   audience: 'client',
   parameters: { clientId: 'required' },
   isList: true,
-  details: [company],
+  details: [],
   columns: [
     contract,
     created,
@@ -58,5 +60,7 @@ export const clientOverview: Omit<ReportKind, 'name'> = {
     joined(signedBy),
     joined(notSignedBy),
     orderId,
+    borrower,
+    role,
   ],
 };

@@ -8,7 +8,7 @@ const ofOrder = (
   name: string,
   title: string,
   type: KindColumn['type'] = 'text',
-  more: Pick<KindColumn, 'isKey' | 'onPaper'> = {},
+  more: Pick<KindColumn, 'isKey' | 'ids' | 'onPaper'> = {},
 ): KindColumn => ({ name, title, type, sql: `o.${name}`, ...more });
 
 /**
@@ -32,14 +32,24 @@ export const orderId = ofOrder('ordem_id', 'Ordem');
 export const area = ofOrder('area_id', 'Área', 'text', { isKey: true });
 export const contract = ofOrder('contrato_id', 'Contrato');
 export const company = ofOrder('empresa', 'Empresa');
-export const requester = ofOrder('cliente_requisitante_id', 'Requisitante');
+export const requester = ofOrder('cliente_requisitante_id', 'Requisitante', 'text', { ids: 'requester' });
+
+/** The punctuation also keeps a spreadsheet from reading it as a number. */
+export const requesterDocument: KindColumn = {
+  ...requester,
+  name: 'documento',
+  title: 'CNPJ ou CPF',
+  sql: punctuatedSql(requester.sql),
+};
 export const participantNames: KindColumn = {
   name: 'participantes',
   title: 'Participantes',
   type: 'list',
   sql: `list_transform(o.cliente_participante_id, lambda p, i: ${nameOr('p', 'i')})`,
+  ids: 'participant',
 };
 export const participants = ofOrder('cliente_participante_id', 'Participantes', 'list', {
+  ids: 'participant',
   onPaper: participantNames.sql,
 });
 export const created = ofOrder('data_criacao', 'Criada em', 'timestamp');
@@ -68,6 +78,7 @@ export const participant: KindColumn = {
   title: 'Participante',
   type: 'text',
   sql: 'e.id',
+  ids: 'participant',
   onPaper: nameOr('e.id', 'e.n'),
 };
 

@@ -1,5 +1,5 @@
+import { spellingsOf } from '../../archive/archive.ts';
 import { quoteText } from '../../platform/duckdb/session.ts';
-import { documentSpellings } from '../../shared/written/document.ts';
 import type { Each, EachContext } from './kind.ts';
 
 /**
@@ -25,7 +25,8 @@ export const eachElement = (column: string) => (): Each => ({
 export const participantEntry = (column: string, place = 'e.n'): string =>
   `json_extract(o.${column}, '$[' || (${place} - 1) || ']')`;
 
-const spellings = (id: string): string => `(${documentSpellings(id).map(quoteText).join(', ')})`;
+const spellings = (id: string): string =>
+  `(${Object.values(spellingsOf(id, 'documents')).flat().map(quoteText).join(', ')})`;
 
 const people = ({ participantId }: EachContext): string => {
   const all = `list_transform(o.cliente_participante_id, lambda p, i: {'n': i, 'id': p})`;

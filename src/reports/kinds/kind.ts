@@ -15,7 +15,9 @@ export type KindColumn = ReportColumnDescription & {
   readonly sql: string;
   /** True for a reference-data key (area, status), which identifies no person and is never masked. */
   readonly isKey?: boolean;
-  /** SQL that a PDF uses instead of `sql`, such as names instead of ids. Null omits the column from PDFs. */
+  /** Whose ids the column may show. A masked report masks them even if they have lost their leading zeros. */
+  readonly ids?: 'requester' | 'participant';
+  /** SQL that PDF and Excel files use instead of `sql`, such as names instead of ids. Null omits the column there. */
   readonly onPaper?: string | null;
 };
 
@@ -60,7 +62,7 @@ export type ReportKind = {
   /** A list for people: newest first, and in a spreadsheet with Portuguese titles and amounts in reais. */
   readonly isList?: true;
   readonly columns: readonly KindColumn[];
-  /** The columns that the parameter `details` appends. */
+  /** The columns that the parameter `details` appends. An Excel file always has them. */
   readonly details?: readonly KindColumn[];
   /** The same columns with other SQL, if the request changes their values. */
   readonly columnsFor?: (request: {

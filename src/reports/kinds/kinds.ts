@@ -2,6 +2,7 @@ import type { z } from 'zod';
 import type { ReportKindName } from '../../shared/wording/report-kinds.ts';
 import type { reportKindsSchema } from '../view-schema.ts';
 import { clientOverview } from './client-overview.ts';
+import { clientRole, role } from './client-role.ts';
 import {
   area,
   company,
@@ -56,7 +57,7 @@ const definitions: Record<ReportKindName, Omit<ReportKind, 'name'>> = {
       ...stateColumns,
       signedBy,
     ],
-    details: [company],
+    details: [company, role],
   },
   'area-orders': {
     title: 'Ordens da área',
@@ -197,13 +198,20 @@ export const requestedKind = (request: {
   kind: string;
   parameters: ReportParameters;
   from?: string | undefined;
+  format?: string;
 }): ReportKind | undefined => {
   const kind = findKind(request.kind);
   if (!kind) return undefined;
 
   const columns = kind.columnsFor?.(request) ?? kind.columns;
-  const details = request.parameters.details === 'true' ? (kind.details ?? []) : [];
-  return { ...kind, columns: [...columns, ...details] };
+  const { details, clientId } = request.parameters;
+  const isForPeople = request.format === 'xlsx' || (request.format === 'pdf' && kind.audience === 'client');
+  const all = [...columns, ...(details === 'true' || isForPeople ? (kind.details ?? []) : [])];
+
+  return {
+    ...kind,
+    columns: all.map((column) => (column === role && clientId ? clientRole([clientId]) : column)),
+  };
 };
 
 /**

@@ -1,3 +1,4 @@
+import { signedAtAttribute, updateTimeSql } from '../../archive/archive.ts';
 import type { OrderOutcome } from '../../orders/orders.ts';
 import { quoteText } from '../../platform/duckdb/session.ts';
 import type { KindColumn } from './kind.ts';
@@ -37,6 +38,8 @@ const fromSignatures = (sql: string) => ({
   sql: `CASE WHEN len(${namesWhere('q.assinou IS NOT NULL')}) > 0 THEN ${sql} END`,
   needs: ['metadados_participante', 'cliente_participante_id', 'status_ordem'],
 });
+
+const signatureTimes = `try(json_extract_string(metadados_participante, '$[*]._atributos.${signedAtAttribute}'))`;
 
 /** The statuses in which an order from DynamoDB awaits signatures. */
 export const awaitedStatuses = ['em_assinatura', 'pendente'];
@@ -87,10 +90,19 @@ export const derivedFields: Readonly<Record<string, DerivedField>> = {
       `CASE WHEN ${isAwaited} THEN nullif(array_to_string(${namesWhere('NOT q.assinou')}, ', '), '') END`,
     ),
   },
-  dia_assinatura: { type: 'VARCHAR' },
+  dia_assinatura: {
+    type: 'VARCHAR',
+    // The last signature is known only if every signer has a time, and no participant was erased.
+    archive: fromSignatures(
+      `CASE WHEN status_ordem = 'concluida' AND len(${namesWhere('q.assinou IS NULL')}) = 0
+          AND len(${signatureTimes}) = len(${namesWhere('q.assinou')})
+        THEN strftime(CAST(list_max(${signatureTimes}) AS TIMESTAMPTZ) AT TIME ZONE 'America/Sao_Paulo', '%d/%m/%Y') END`,
+    ),
+  },
+  atualizada_em: { type: 'TIMESTAMPTZ', archive: { sql: updateTimeSql, needs: 'metadados_ordem' } },
   /** True if the order replaces a desk order that the request selects; see rendering/handed-over.ts. */
   is_selected_at_desk: { type: 'BOOLEAN' },
-} satisfies Record<keyof OrderOutcome | 'is_selected_at_desk', DerivedField>;
+} satisfies Record<keyof OrderOutcome | 'atualizada_em' | 'is_selected_at_desk', DerivedField>;
 
 /** The fields that the `status` filter is compared with. An order matches if any of them has that value. */
 export const statusFields = ['status_ordem', 'status_comum', 'resultado', 'estado'];
@@ -162,6 +174,7 @@ export const signers: KindColumn = {
   title: 'Assinaram ou devem assinar',
   type: 'list',
   sql: 'o.signatarios',
+  ids: 'participant',
   onPaper: null,
 };
 
@@ -171,6 +184,7 @@ export const signedBy: KindColumn = {
   title: 'Assinaram',
   type: 'list',
   sql: 'o.assinaram',
+  ids: 'participant',
 };
 
 /** The order's state, contradiction and cause of ending, as the API names them. PDFs have the status column instead. */

@@ -1,5 +1,5 @@
 import { listParameterNames } from '../view-schema.ts';
-import { area, company, contract, created, orderId, punctuatedSql } from './columns.ts';
+import { area, company, contract, created, orderId, requesterDocument } from './columns.ts';
 import type { KindColumn, ReportKind } from './kind.ts';
 import { amount, reason } from './outcome.ts';
 
@@ -25,14 +25,13 @@ export const ordersOverview: Omit<ReportKind, 'name'> = {
   details: [],
   columns: [
     company,
-    // The punctuation also keeps a spreadsheet from reading it as a number.
-    text('documento', 'CNPJ ou CPF', punctuatedSql('o.cliente_requisitante_id')),
+    requesterDocument,
     contract,
     text('ato', 'Ato'),
     amount,
     text('situacao', 'Situação'),
     text('assinaturas', 'Assinaturas'),
-    text('falta_assinar', 'Falta assinar'),
+    { ...text('falta_assinar', 'Falta assinar'), ids: 'participant' },
     reason,
     area,
     created,

@@ -1,7 +1,6 @@
 import type { OrderKey } from '../../archive/archive.ts';
 import type { Predicate } from '../../lake/lake.ts';
 import { quoteText } from '../../platform/duckdb/session.ts';
-import { documentSpellings } from '../../shared/written/document.ts';
 import type { ParameterName } from './kind.ts';
 
 /** The conditions that a report parameter puts on an order's row. All of them must hold. */
@@ -20,23 +19,33 @@ export type ParameterCondition = {
  * A condition that one of the clients in `ids` is a participant of the order or, if `part` is `any`, its
  * requester or a participant.
  */
-export type ClientCondition = { readonly part: 'participant' | 'any'; readonly ids: readonly string[] };
+export type ClientCondition = {
+  readonly part: 'participant' | 'any';
+  readonly ids: readonly string[];
+  /** The same clients as the requester's column spells them. */
+  readonly requesterIds: readonly string[];
+};
+
+/** Returns the ids under which a column may have a client. */
+export type Spell = (id: string, column: 'requester' | 'participant') => readonly string[];
 
 /** Returns a client condition as DuckDB SQL. */
-export const clientSql = ({ part, ids }: ClientCondition): string => {
-  const [only] = ids;
-  if (ids.length !== 1 || only === undefined) {
-    const list = `[${ids.map(quoteText).join(', ')}]::VARCHAR[]`;
-    const takesPart = `coalesce(list_has_any(cliente_participante_id, ${list}), false)`;
-    return part === 'participant'
-      ? takesPart
-      : `(list_contains(${list}, cliente_requisitante_id) OR ${takesPart})`;
-  }
-  // Fast path for a single client, about a third faster.
-  const takesPart = `coalesce(list_contains(cliente_participante_id, ${quoteText(only)}), false)`;
-  return part === 'participant'
-    ? takesPart
-    : `(cliente_requisitante_id = ${quoteText(only)} OR ${takesPart})`;
+export const clientSql = ({ part, ids, requesterIds }: ClientCondition): string => {
+  const listOf = (values: readonly string[]): string => `[${values.map(quoteText).join(', ')}]::VARCHAR[]`;
+  const [only, other] = ids;
+
+  // A single id has a fast path, about a third faster.
+  const isAmong =
+    only !== undefined && other === undefined
+      ? `list_contains(cliente_participante_id, ${quoteText(only)})`
+      : `list_has_any(cliente_participante_id, ${listOf(ids)})`;
+  const takesPart = `coalesce(${isAmong}, false)`;
+  const requests =
+    requesterIds.length > 0
+      ? `cliente_requisitante_id IN (${requesterIds.map(quoteText).join(', ')})`
+      : 'false';
+
+  return part === 'participant' ? takesPart : `(${requests} OR ${takesPart})`;
 };
 
 const equals = (column: string, value: string): Predicate => [{ column, op: '=', value }];
@@ -48,7 +57,7 @@ type ParameterRule = {
   readonly about: string;
   /** Its name in a PDF's header. */
   readonly title: string;
-  readonly condition: (value: string) => ParameterCondition;
+  readonly condition: (value: string, spell: Spell) => ParameterCondition;
 };
 
 /** These filters are applied elsewhere; see `readDeskRows` and `listFilterSql`. */
@@ -71,22 +80,22 @@ export const parameterRules: { readonly [Name in ParameterName]: ParameterRule }
   clientId: {
     title: 'Cliente',
     about: 'The client who requested the orders or takes part in them.',
-    condition: (value) => anyOf([value]),
+    condition: (value, spell) => anyOf([value], spell),
   },
   requesterId: {
     title: 'Requisitante',
     about: 'The client who requested the orders.',
-    condition: (value) => ({
-      predicate: oneOf('cliente_requisitante_id', documentSpellings(value)),
-      keys: documentSpellings(value).map((one) => ({ kind: 'requisitante', value: one })),
+    condition: (value, spell) => ({
+      predicate: oneOf('cliente_requisitante_id', spell(value, 'requester')),
+      keys: spell(value, 'requester').map((one) => ({ kind: 'requisitante', value: one })),
     }),
   },
   participantId: {
     title: 'Participante',
     about: 'A client who takes part in the orders.',
-    condition: (value) => ({
-      client: { part: 'participant', ids: documentSpellings(value) },
-      keys: documentSpellings(value).map((one) => ({ kind: 'participante', value: one })),
+    condition: (value, spell) => ({
+      client: { part: 'participant', ids: spell(value, 'participant'), requesterIds: [] },
+      keys: spell(value, 'participant').map((one) => ({ kind: 'participante', value: one })),
     }),
   },
   orderId: {
@@ -118,14 +127,15 @@ export const parameterRules: { readonly [Name in ParameterName]: ParameterRule }
 };
 
 /** Returns the condition that one of these clients requested the order or takes part in it. */
-export const anyOf = (clients: readonly string[]): ParameterCondition => {
-  const ids = [...new Set(clients.flatMap(documentSpellings))];
+export const anyOf = (clients: readonly string[], spell: Spell): ParameterCondition => {
+  const ids = [...new Set(clients.flatMap((id) => spell(id, 'participant')))];
+  const requesterIds = [...new Set(clients.flatMap((id) => spell(id, 'requester')))];
 
   return {
-    client: { part: 'any', ids },
-    keys: ids.flatMap((value): OrderKey[] => [
-      { kind: 'requisitante', value },
-      { kind: 'participante', value },
-    ]),
+    client: { part: 'any', ids, requesterIds },
+    keys: [
+      ...requesterIds.map((value): OrderKey => ({ kind: 'requisitante', value })),
+      ...ids.map((value): OrderKey => ({ kind: 'participante', value })),
+    ],
   };
 };

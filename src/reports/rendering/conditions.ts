@@ -1,7 +1,9 @@
 import type { OrderKey } from '../../archive/archive.ts';
+import { type IdKinds, spellingsOf } from '../../archive/archive.ts';
 import { type Condition, type Predicate, predicateSql } from '../../lake/lake.ts';
 import type { ReportRequest, ReportViewer } from '../contract.ts';
 import type { ParameterName } from '../kinds/kind.ts';
+import type { Spell } from '../kinds/parameters.ts';
 import { anyOf, type ClientCondition, clientSql, parameterRules } from '../kinds/parameters.ts';
 import { orderSchema } from './order-schema.ts';
 
@@ -34,20 +36,25 @@ export const conditionsSql = ({
 
 /**
  * Combines the request's filters with the requester's access rights. No other code decides which orders a
- * report includes.
+ * report includes. `withAmbiguous` also matches the numbers that are both a CPF and a CNPJ.
  */
 export const orderConditions = (
   { parameters, from, to, status }: ReportRequest,
   { areas, clients }: ReportViewer,
+  { idKinds = {}, withAmbiguous = false }: { idKinds?: IdKinds; withAmbiguous?: boolean } = {},
 ): OrderConditions => {
+  const spell: Spell = (id, column) => {
+    const { certain, ambiguous } = spellingsOf(id, idKinds[column]);
+    return withAmbiguous ? [...certain, ...ambiguous] : certain;
+  };
   const predicate: Condition[] = [];
   if (areas !== 'all') predicate.push({ column: 'area_id', op: 'in', values: areas });
   if (from !== undefined) predicate.push({ column: 'data_criacao', op: '>=', value: from });
   if (to !== undefined) predicate.push({ column: 'data_criacao', op: '<', value: to });
   const given = (Object.entries(parameters) as [ParameterName, string][]).map(([name, value]) =>
-    parameterRules[name].condition(value),
+    parameterRules[name].condition(value, spell),
   );
-  if (clients !== 'all') given.push(anyOf(clients));
+  if (clients !== 'all') given.push(anyOf(clients, spell));
   return {
     predicate: [...predicate, ...given.flatMap((each) => each.predicate ?? [])],
     clients: given.flatMap(({ client }) => client ?? []),

@@ -189,16 +189,11 @@ const conditionClause = (schema: Schema, condition: Condition): Clause => {
   }
 };
 
-const clientClause = ({ part, ids }: ClientCondition): Clause => {
-  // `contains` returns null instead of false if the list has a null element.
-  const each = ids.map(() =>
-    [
-      ...(part === 'any' ? ['cliente_requisitante_id = ?'] : []),
-      'coalesce(contains(cliente_participante_id, ?), false)',
-    ].join(' OR '),
-  );
-  return {
-    text: ids.length === 0 ? '1 = 0' : each.join(' OR '),
-    parameters: ids.flatMap((id) => (part === 'any' ? [id, id] : [id])),
-  };
+const clientClause = ({ ids, requesterIds }: ClientCondition): Clause => {
+  const each = [
+    ...requesterIds.map(() => 'cliente_requisitante_id = ?'),
+    // `contains` returns null instead of false if the list has a null element.
+    ...ids.map(() => 'coalesce(contains(cliente_participante_id, ?), false)'),
+  ];
+  return { text: each.join(' OR ') || '1 = 0', parameters: [...requesterIds, ...ids] };
 };

@@ -16,7 +16,7 @@ import { punctuatedSql } from '../kinds/columns.ts';
 import { conditionsSql, type OrderConditions, type Selection } from './conditions.ts';
 import { type DeskRequest, readDeskRows } from './desk-source.ts';
 import type { ArchivedOrders } from './engine-orders.ts';
-import { fieldTypes, latestVersionSql } from './order-schema.ts';
+import { fieldTypes, onePerIdSql } from './order-schema.ts';
 import { stageRows } from './stage-rows.ts';
 
 /** A FROM item with orders, and the archive's files that it reads. */
@@ -205,7 +205,7 @@ const pairsSql = ({ fields }: MergeInput): string => {
     : 'NULL';
 
   return `SELECT b.ordem_id, desk_key, is_selected, d.contrato_id, d.empresa, d.ato, ${amount} AS valor_centavos
-    FROM (FROM bank_orders WHERE desk_key IN (SELECT ordem_id FROM handed_over) ${latestVersionSql}) b
+    FROM (FROM bank_orders WHERE desk_key IN (SELECT ordem_id FROM handed_over) ${onePerIdSql}) b
     JOIN handed_over d ON d.ordem_id = desk_key AND d.area_id = b.area_id
     WHERE list_contains(requesters, b.cliente_requisitante_id)
       AND coalesce(nullif(b.contrato_id, '') = d.contrato_id, true)`;

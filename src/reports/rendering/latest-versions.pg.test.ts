@@ -22,17 +22,16 @@ beforeAll(async () => {
 afterAll(() => dynamo.close());
 
 /** A version of one order, in which `owner` is the area, the requester and the participant. */
-const versionOf = (owner: string, version?: string) => {
-  const { versao: _, ...item } = order('o1', {
+const versionOf = (owner: string, updatedOn = '2024-05-07') =>
+  order('o1', {
+    data_atualizacao: { S: `${updatedOn}T00:00:00Z` },
     area_id: { S: owner },
     cliente_requisitante_id: { S: owner },
     participantes: { L: [{ M: { cliente_participante_id: { S: owner } } }] },
   });
-  return { ...item, ...(version && { versao: { N: version } }) };
-};
 
-const archiveVersion = async (owner: string, version?: string): Promise<void> => {
-  site.table.set(versionOf(owner, version));
+const archiveVersion = async (owner: string, updatedOn?: string): Promise<void> => {
+  site.table.set(versionOf(owner, updatedOn));
   await site.archive.run();
 };
 
@@ -95,8 +94,8 @@ it('hides an archived version as soon as DynamoDB has a newer one', async () => 
 });
 
 it('hides a version in DynamoDB that is older than the archived one', async () => {
-  await archiveVersion('NEW01', '2');
-  await dynamo.load([versionOf('OLD01', '1')]);
+  await archiveVersion('NEW01', '2024-05-08');
+  await dynamo.load([versionOf('OLD01')]);
 
   expect(await owners(readingDynamoDb)).toEqual(onlyPresent);
 });

@@ -15,6 +15,7 @@ import { openOnce } from '../../platform/concurrency.ts';
 import type { Config } from '../../platform/config.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import type { Letterhead } from '../../platform/io/writers/pdf-frame.ts';
+import { openJournal } from '../../platform/journal/journal.ts';
 import type { Store } from '../../platform/store/store.ts';
 import type { ReportMaker } from '../contract.ts';
 import type { ReportLimits } from '../limits.ts';
@@ -80,9 +81,12 @@ export const openReportMaker = ({
     const folder = await workFolder(config.LASTRO_HOME);
     const engine =
       config.REPORT_ENGINE === 'duckdb' ? null : await openRemoteEngine(config.REPORT_ENGINE, config);
-    const current = config.REPORT_CURRENT_ORDERS === 'dynamodb' ? await openCurrentOrders(config) : null;
+    const lake = openLake({ store, catalog: jdbcCatalog({ db }), clock: () => new Date() });
+    const archive = { pool: db, lake, journal: openJournal(config, db, store) };
+    const current =
+      config.REPORT_CURRENT_ORDERS === 'dynamodb' ? await openCurrentOrders(config, archive) : null;
     return {
-      lake: openLake({ store, catalog: jdbcCatalog({ db }), clock: () => new Date() }),
+      lake,
       files: await openFileCache({ ...cacheSettings(config), store, folder: join(folder, 'report-cache') }),
       desk: db,
       letterhead: await openLetterhead(config),

@@ -1,4 +1,4 @@
-import { archivedOrdersDefinition } from '../../archive/archive.ts';
+import { archivedOrdersDefinition, currentFirstSql } from '../../archive/archive.ts';
 import { assignIds, type Schema, stagedColumns } from '../../lake/lake.ts';
 import { derivedFields, derivedFromArchive } from '../kinds/outcome.ts';
 
@@ -35,12 +35,5 @@ export const bankOrdersSql = (
   return `SELECT ${nulls.join(', ')} WHERE false`;
 };
 
-/**
- * SQL that keeps each order's latest version. A row from the desk's database, which has no version hash,
- * counts as the oldest. Among archived rows and rows from the operational store, the highest version wins,
- * and on a tie the archived row, which was verified. Without version numbers (an old service wrote none) the
- * operational store's row wins, since any difference arose after archiving.
- */
-export const latestVersionSql = `QUALIFY row_number() OVER (PARTITION BY ordem_id
-  ORDER BY hash_versao IS NULL, versao DESC NULLS LAST,
-    CASE WHEN (arquivado_em IS NULL) = (versao IS NULL) THEN 0 ELSE 1 END, arquivado_em DESC, hash_versao) = 1`;
+/** SQL that keeps one of the bank's orders for each id. */
+export const onePerIdSql = `QUALIFY row_number() OVER (PARTITION BY ordem_id ORDER BY ${currentFirstSql}) = 1`;

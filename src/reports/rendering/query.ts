@@ -1,5 +1,6 @@
 import { randomBytes } from 'node:crypto';
 import type { DuckDBConnection } from '@duckdb/node-api';
+import { type IdKinds, isCurrentSql } from '../../archive/archive.ts';
 import { maskListSql, maskSql, suspectSql } from '../../platform/duckdb/mask-sql.ts';
 import { allRows, quoteName, quoteText } from '../../platform/duckdb/session.ts';
 import type { OutputColumn } from '../../platform/io/writers/report-file.ts';
@@ -10,13 +11,15 @@ import { derivedFields, statusFields } from '../kinds/outcome.ts';
 import type { OrderConditions } from './conditions.ts';
 import { preparedJson, registerExactJson, unmarkedJson, unmarkedText } from './exact-json.ts';
 import { type FlatColumn, flatColumns, flatSql } from './flatten.ts';
-import { latestVersionSql, orderSchema } from './order-schema.ts';
+import { orderSchema } from './order-schema.ts';
+import { paddedSql, registerShortCpfs, withoutShortCpfsSql } from './short-ids.ts';
 
 type RowsInput = {
   readonly kind: ReportKind;
   readonly request: ReportRequest;
   readonly viewer: ReportViewer;
   readonly conditions: OrderConditions;
+  readonly idKinds: IdKinds;
   /** A SQL FROM item with the report's orders, of which some may be repeated; see `openOrderSource`. */
   readonly relation: string;
 };
@@ -29,7 +32,7 @@ type RowsInput = {
  * against the count.
  */
 export const makeRows = async (connection: DuckDBConnection, input: RowsInput) => {
-  const { kind, request, viewer, conditions } = input;
+  const { kind, request, viewer, conditions, idKinds } = input;
   const each = eachOf(kind, request);
   // A report that filters by an id in the archive's lookup index matches few orders, so they are read once
   // into a temporary table, with only the columns that the report kind uses. The columns that tell an order's
@@ -54,15 +57,25 @@ export const makeRows = async (connection: DuckDBConnection, input: RowsInput) =
   // of it for a number.
   const marker = `${[...randomBytes(20)].map((byte) => String.fromCharCode(97 + (byte % 26))).join('')}:`;
   registerExactJson(connection, { masked, marker });
+  registerShortCpfs(connection);
+
   const prepared = named.map((name) => (isJson(name) ? `${preparedJson(name, masked)} AS ${name}` : name));
-  const parts = `(SELECT *${each ? `, unnest(${each.list}) AS e` : ''} FROM (SELECT ${prepared.join(', ')} FROM ${chosen}) o) o`;
+  const withoutShortCpfs = masked
+    ? named.filter(isJson).map((name) => `${withoutShortCpfsSql(name, idKinds)} AS ${name}`)
+    : [];
+  const parts = `(SELECT *${each ? `, unnest(${each.list}) AS e` : ''} FROM (SELECT ${prepared.join(', ')} FROM ${replaced(chosen, withoutShortCpfs)}) o) o`;
   const columns = await outputColumns(connection, parts, kind.columns, request.options.json === 'flat');
   const keys = kind.isTotals ? columns.flatMap(({ from }, at) => (from.isKey ? [at + 1] : [])) : [];
   const values = `SELECT ${columns.map(({ column, sql }) => `${sql} AS ${quoteName(column.name)}`).join(', ')} FROM ${parts}${keys.length > 0 ? ` GROUP BY ${keys.join(', ')}` : ''}`;
+  const padded = columns.flatMap(({ column, from }) => {
+    const sql = masked && paddedSql(quoteName(column.name), from, idKinds);
+    return sql ? [`${sql} AS ${quoteName(column.name)}`] : [];
+  });
+
   // Build the report's rows as a single view rather than a chain of views, because DuckDB would replan all
   // earlier views for each new one.
   await connection.run(
-    `CREATE TEMP VIEW report_rows AS SELECT ${columns.map((each) => `${finished(each, masked, marker)} AS ${quoteName(each.column.name)}`).join(', ')} FROM (SELECT *, ${suspectRow(columns)} AS ${suspect} FROM (${values}))`,
+    `CREATE TEMP VIEW report_rows AS SELECT ${columns.map((each) => `${finished(each, masked, marker)} AS ${quoteName(each.column.name)}`).join(', ')} FROM (SELECT *, ${suspectRow(columns)} AS ${suspect} FROM ${replaced(`(${values})`, padded)})`,
   );
   const order = kind.isTotals
     ? kind.columns.flatMap(({ name, isKey }) => (isKey ? [name] : []))
@@ -74,6 +87,10 @@ export const makeRows = async (connection: DuckDBConnection, input: RowsInput) =
     order: order.filter((name) => columns.some(({ column }) => column.name === name)),
   };
 };
+
+/** Returns a FROM item with other values, given as `SQL AS name`, in some columns. */
+const replaced = (relation: string, columns: readonly string[]): string =>
+  columns.length === 0 ? relation : `(SELECT * REPLACE (${columns.join(', ')}) FROM ${relation})`;
 
 /** The filters that apply to an order's latest version, as a condition on `o`. */
 const wantedSql = (status: string | undefined, { parameters }: ReportRequest): string =>
@@ -96,9 +113,12 @@ const namedFields = (
   const each = eachOf(kind, request);
   const wanted = wantedSql(request.status, request);
   const sql = [each?.list, each?.count, wanted, ...kind.columns.map((column) => column.sql)].join(' ');
-  return [...orderSchema.fields.map(({ name }) => name), ...Object.keys(derivedFields)].filter(
-    (name) => always.includes(name) || new RegExp(`\\bo\\.${name}\\b`).test(sql),
-  );
+  const fields = [...orderSchema.fields.map(({ name }) => name), ...Object.keys(derivedFields)];
+  const named = fields.filter((name) => always.includes(name) || new RegExp(`\\bo\\.${name}\\b`).test(sql));
+
+  // JSON is masked by the ids of the order's parties.
+  const parties = named.some(isJson) ? ['cliente_requisitante_id', 'cliente_participante_id'] : [];
+  return [...new Set([...named, ...parties])];
 };
 
 /**
@@ -109,7 +129,9 @@ export const neededFields = (kind: ReportKind, request: ReportRequest): string[]
   namedFields(kind, request, [
     'ordem_id',
     'status_ordem',
-    'versao',
+    'data_criacao',
+    'cliente_requisitante_id',
+    'atualizada_em',
     'hash_versao',
     'arquivado_em',
     ...namedFields(kind, request).flatMap((name) => derivedFields[name]?.archive?.needs ?? []),
@@ -161,10 +183,12 @@ const chooseOrders = async (
   return { chosen, expectedRows: Number(again?.rows) };
 };
 
+/** A row from the desk's database has no hash, and gives way to the bank's order with its id. */
 const latestVersions = `
   SELECT * FROM orders WHERE ordem_id NOT IN (SELECT ordem_id FROM repeated)
   UNION ALL
-  SELECT * FROM orders WHERE ordem_id IN (SELECT ordem_id FROM repeated) ${latestVersionSql}`;
+  SELECT * FROM orders WHERE ordem_id IN (SELECT ordem_id FROM repeated) AND hash_versao IS NOT NULL
+  QUALIFY ${isCurrentSql}`;
 
 type Output = { readonly column: OutputColumn; readonly from: KindColumn; readonly sql: string };
 

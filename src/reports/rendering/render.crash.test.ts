@@ -21,8 +21,6 @@ afterAll(async () => {
 });
 
 const ofLake = () => ({ deps: lake.deps, folder: lake.folder, rows: lake.orders });
-reportSuite('files of the lake', async () => ofLake(), [
-  { formats: ['ndjson', 'csv', 'json', 'parquet', 'xlsx'] },
-]);
+reportSuite('files of the lake', async () => ofLake(), [{ formats: ['ndjson', 'csv', 'json', 'parquet'] }]);
 reportPdfSuite(ofLake);
 for (const [name, open] of emulatedEngines) reportSuite(name, () => onEngine(engines, open));

@@ -30,7 +30,7 @@ const suiteFixture = () => ({ deps: fixture.deps, folder: fixture.folder, rows: 
 // unmasked NDJSON.
 reportSuite('files of the lake', async () => suiteFixture(), [
   { formats: ['ndjson'], unmasked: [false] },
-  { formats: ['csv', 'parquet', 'xlsx'], ...everyType },
+  { formats: ['csv', 'parquet'], ...everyType },
   // The JSON format has the same objects as NDJSON, so testing one report kind is enough.
   { formats: ['json'], kinds: ['participant-events'], unmasked: [true] },
 ]);
@@ -197,6 +197,18 @@ describe('produceReport', () => {
     });
   });
 
+  it('an Excel file keeps hostile text as it is', async () => {
+    const produced = await produce({ ...area, format: 'xlsx' }, { ...everyone, unmasked: true });
+    const titles = ['Ordem', 'Contrato'].map((name) => ({ name, type: 'text' as const }));
+    const orders = fixture.orders.filter((row) => row.area_id === 'ARE01');
+
+    const found = await readReport(produced.path, 'xlsx', titles);
+    expect(found).toHaveLength(orders.length);
+    expect(found).toEqual(
+      expect.arrayContaining(orders.map((row) => ({ Ordem: row.ordem_id, Contrato: row.contrato_id }))),
+    );
+  });
+
   it('includes an order once even if it is both current and archived', async () => {
     const [first, second, third] = fixture.orders.filter((row) => row.area_id === 'ARE01');
     if (!first || !second || !third) throw new Error('expected three orders');
@@ -207,10 +219,10 @@ describe('produceReport', () => {
       ...change,
     });
     const staged = [
-      // Orders from the operational store: one with the same version as its archived row (the archived row
-      // wins), one with a newer version (it wins), and new ones.
-      current(first, { status_ordem: 'pendente' }),
-      current(second, { status_ordem: 'pendente', versao: '99' }),
+      // Orders from the operational store: a copy of an archived row (the archived row wins), a later write with a
+      // lower version counter (it wins), and new ones.
+      current(first, { status_ordem: 'pendente', hash_versao: first.hash_versao }),
+      current(second, { status_ordem: 'pendente', versao: '0' }),
       current(third, { ordem_id: 'ord_new', status_ordem: 'em_assinatura' }),
       current(third, { ordem_id: 'ord_elsewhere', area_id: 'ARE02' }),
     ];
@@ -291,7 +303,7 @@ describe('produceReport', () => {
         { request: { ...request, format }, viewer: everyone, asOf },
         { folder, signal: unwritten.signal },
       );
-    await expect(make('xlsx')).rejects.toThrow(/metadados has 40011 characters/);
+    await expect(make('xlsx')).rejects.toThrow(/Metadados has 40006 characters/);
     expect(await openFiles(folder)).toEqual([]);
     expect(await make('csv')).toMatchObject({ rows: 1 });
     expect(await readdir(folder)).toEqual(['order-metadata.csv']);

@@ -6,7 +6,6 @@ import { allRows, quoteName } from '../../platform/duckdb/session.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { writeCsv, writeJson, writeNdjson, writeParquet } from '../../platform/io/writers/copy-formats.ts';
 import type { OutputFile } from '../../platform/io/writers/report-file.ts';
-import { writeXlsx } from '../../platform/io/writers/xlsx.ts';
 import { timeInBrazil } from '../../shared/brazil-time.ts';
 import { isCnpj, withoutPunctuation } from '../../shared/cpf-cnpj.ts';
 import { maskText } from '../../shared/mask.ts';
@@ -17,11 +16,13 @@ import type { ProduceDeps, ProducedReport, ProduceInput, ProduceOptions, ReportR
 import { ReportDeniedError } from '../errors.ts';
 import { pdfRowLimit, type ReportHead, writePdf } from '../formats/pdf.ts';
 import { contentTypes, writeHashed } from '../formats/report-file.ts';
+import { writeSpreadsheet } from '../formats/spreadsheet.ts';
 import { withTitles } from '../formats/titled.ts';
 import { requester } from '../kinds/columns.ts';
+import { inSpreadsheet, onPaper } from '../kinds/for-people.ts';
 import type { ParameterName } from '../kinds/kind.ts';
 import { requestedKind } from '../kinds/kinds.ts';
-import { onPaper } from '../kinds/on-paper.ts';
+
 import { parameterRules } from '../kinds/parameters.ts';
 import { statusWords } from '../kinds/words.ts';
 import { authorize } from '../rights.ts';
@@ -46,7 +47,8 @@ export const produceReport = async (
   if (denied !== null || !found)
     throw new ReportDeniedError(denied ?? `unknown report kind: ${request.kind}`);
 
-  const kind = request.format === 'pdf' ? onPaper(found, request.parameters) : found;
+  const kind =
+    request.format === 'pdf' ? onPaper(found) : request.format === 'xlsx' ? inSpreadsheet(found) : found;
   const partial = join(folder, `${randomUUID()}.partial`);
 
   const writeFile = async (rows: ReportRows): Promise<ProducedReport> => {
@@ -65,7 +67,7 @@ export const produceReport = async (
       progress: (done) => progress({ rows: Math.min(done, expectedRows), expectedRows }),
     };
 
-    const isTitled = kind.isList && (request.format === 'csv' || request.format === 'xlsx');
+    const isTitled = request.format === 'xlsx' || (kind.isList && request.format === 'csv');
     const showsNames = isTitled || request.format === 'pdf';
     const names = await readNames(showsNames ? deps.desk : undefined, request, file);
     const head: ReportHead = {
@@ -111,8 +113,7 @@ const cnpjIn = (value: string | undefined): string | undefined => {
 };
 
 /**
- * Loads the display names of areas and companies, for PDFs only. Other formats are machine-read and keep the
- * ids.
+ * Loads the display names of areas and companies, for the files that people read. The others keep the ids.
  */
 const readNames = async (
   desk: ProduceDeps['desk'],
@@ -155,7 +156,7 @@ const write = async (
       case 'parquet':
         return await writeParquet(file);
       case 'xlsx':
-        return await writeXlsx(file);
+        return await writeSpreadsheet(file);
       case 'pdf':
         return await writePdf(file, head);
     }

@@ -3,7 +3,6 @@ import { interruptOn } from '../../platform/duckdb/interrupt.ts';
 import { openDuckDb } from '../../platform/duckdb/session.ts';
 import type { ProduceDeps, ReportRows, RowsRequest } from '../contract.ts';
 import { isOfDeskOnly } from '../kinds/list-filter.ts';
-import { orderConditions } from './conditions.ts';
 import { makeRows, neededFields } from './query.ts';
 import { openOrderSource } from './source.ts';
 
@@ -18,7 +17,7 @@ export const withReportRows = async <Result>(
 ): Promise<Result> => {
   const { request, viewer, signal } = input;
   signal.throwIfAborted();
-  const conditions = orderConditions(request, viewer);
+
   const session = await openDuckDb(deps.limits);
   const { connection } = session;
   const stop = interruptOn(signal, connection);
@@ -27,13 +26,13 @@ export const withReportRows = async <Result>(
   try {
     const source = await openOrderSource(
       { ...deps, session, held },
-      { ...input, kind, conditions, fields: neededFields(kind, request) },
+      { ...input, kind, fields: neededFields(kind, request) },
     );
 
     await connection.run('SET enable_progress_bar = true; SET enable_progress_bar_print = false');
     await confineToFiles(connection, outputPath ? [...source.files, outputPath] : source.files);
     signal.throwIfAborted();
-    const rows = await makeRows(connection, { kind, request, viewer, conditions, relation: source.relation });
+    const rows = await makeRows(connection, { ...source, kind, request, viewer });
 
     // If the DynamoDB table was not read, orders may be missing, unless the report asked for one order and found it.
     const mayOmit =

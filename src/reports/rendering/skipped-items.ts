@@ -10,6 +10,9 @@ import { stageRows } from './stage-rows.ts';
 
 const maxListed = 20;
 
+const ambiguousReason =
+  "the customer's id is stored without its leading zeros, and fits both a CPF and a CNPJ";
+
 type Input = Pick<RowsRequest, 'viewer' | 'signal'> & { readonly conditions: OrderConditions };
 
 /** SQL condition: none of the attributes that an item has rules it out. A missing attribute is NULL. */
@@ -24,31 +27,38 @@ const mayMeetSql = ({ predicate, clients, status }: OrderConditions): string => 
   return `(${all.map((condition) => `(${condition})`).join(' AND ')}) IS NOT FALSE`;
 };
 
-/**
- * Counts the skipped DynamoDB items that may belong in a report. Only the bank's staff get their keys, because an item
- * may be another customer's.
- */
-export const skippedCoverage = async (
+const readSkipped = async (
   session: DuckSession,
   skipped: readonly SkippedItem[],
-  { conditions, viewer, signal }: Input,
-): Promise<Pick<Coverage, 'skipped'>> => {
-  if (skipped.length === 0) {
-    return {};
-  }
-
+  { conditions, signal }: Input,
+) => {
   const target = { table: 'skipped_items', columns: { ...storedTypes, reason: 'VARCHAR' } };
   const table = await stageRows(session, target, skipped, signal);
-  const found = await allRows(
+
+  return allRows(
     session.connection,
     `SELECT coalesce(ordem_id, '') AS key, reason, count(*) OVER () AS total FROM ${table}
      WHERE ${mayMeetSql(conditions)} ORDER BY 1, 2 LIMIT ${maxListed}`,
   );
-  if (found.length === 0) {
+};
+
+/**
+ * Counts what a report leaves out although it may belong there: skipped DynamoDB items, and `ambiguous` orders, in
+ * which the customer's id may be another's. Only the bank's staff get keys, because an item may be another customer's.
+ */
+export const skippedCoverage = async (
+  session: DuckSession,
+  { skipped, ambiguous }: { skipped: readonly SkippedItem[]; ambiguous: readonly string[] },
+  input: Input,
+): Promise<Pick<Coverage, 'skipped'>> => {
+  const found = skipped.length > 0 ? await readSkipped(session, skipped, input) : [];
+  const count = Number(found[0]?.total ?? 0) + ambiguous.length;
+  if (count === 0) {
     return {};
   }
 
-  const count = Number(found[0]?.total);
-  const items = found.map(({ key, reason }) => ({ key: maskText(String(key)), reason: String(reason) }));
-  return { skipped: viewer.clients === 'all' ? { count, items } : { count } };
+  const items = [...found, ...ambiguous.map((key) => ({ key, reason: ambiguousReason }))]
+    .slice(0, maxListed)
+    .map(({ key, reason }) => ({ key: maskText(String(key)), reason: String(reason) }));
+  return { skipped: input.viewer.clients === 'all' ? { count, items } : { count } };
 };

@@ -31,7 +31,7 @@ export const everyType = { kinds: ['area-orders', 'participant-events'], unmaske
 
 const everyKindAndFormat: readonly ReportChoice[] = [
   { formats: ['ndjson'] },
-  { formats: ['csv', 'json', 'parquet', 'xlsx'], ...everyType },
+  { formats: ['csv', 'json', 'parquet'], ...everyType },
 ];
 
 /** Tests that reports over hostile values match the independent oracle. */

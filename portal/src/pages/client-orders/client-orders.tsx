@@ -3,7 +3,7 @@ import { useInfiniteQuery } from '@tanstack/react-query';
 import { getRouteApi } from '@tanstack/react-router';
 import { useState } from 'react';
 import type { ClientOrderPage } from '../../../../src/client/openapi.ts';
-import { quantity } from '../../../../src/shared/wording/formats.ts';
+import { money, quantity } from '../../../../src/shared/wording/formats.ts';
 import { skippedItemsWords } from '../../../../src/shared/wording/skipped-items.ts';
 import type { ApiProblem } from '../../api/problem.ts';
 import { count, document, startOfDay } from '../../format.ts';
@@ -97,6 +97,23 @@ const Awaiting = ({ orders, isFiltered }: { orders: number; isFiltered: boolean 
   </StateWord>
 );
 
+/** What the customer borrows and what they guarantee. The two are never added. */
+const Totals = ({ totals }: Pick<ClientOrderPage, 'totals'>) => (
+  <dl className={styles.totals} aria-label="Totais">
+    {Object.entries({ 'Como tomador': totals.borrower, 'Como garantidor': totals.guarantor })
+      .filter(([, { orders }]) => orders > 0)
+      .map(([name, { orders, amountCents, signedCents }]) => (
+        <div key={name}>
+          <dt className="soft">{name}</dt>
+          <dd>
+            <strong>{money(amountCents)}</strong> em {quantity(orders, 'ordem', 'ordens')}
+            <span className="soft"> · {money(signedCents)} nas assinadas</span>
+          </dd>
+        </div>
+      ))}
+  </dl>
+);
+
 const Coverage = ({ coverage }: Pick<ClientOrderPage, 'coverage'>) => (
   <p className="soft">
     As ordens com mais de {archiveAge(useDesk().settings.archiveOlderThan)}, mesmo arquivadas, estão no fim
@@ -157,6 +174,9 @@ export const ClientOrdersPage = () => {
     <Page title="Suas ordens" about={about} actions={actions}>
       {problem && <ProblemNotice problem={problem} />}
       <Filters key={`${search.contrato} ${search.de} ${search.ate}`} />
+      {first && first.totals.borrower.orders + first.totals.guarantor.orders > 0 && (
+        <Totals totals={first.totals} />
+      )}
       <QueryResult to={list} waiting="Carregando suas ordens">
         {() => (
           <ClientOrderTable

@@ -11,6 +11,8 @@ import styles from './client-orders.module.css';
 /** Display states by order status. `concluida` is the status of a signed order that came from DynamoDB. */
 const knownStates: Readonly<Record<string, State>> = { ...stateWords, concluida: stateWords.signed };
 
+const roleWords = { borrower: 'Tomador', guarantor: 'Garantidor', participant: 'Participante' };
+
 const toneOf = ({ state, awaitsSignature }: ClientOrder): Tone =>
   knownStates[awaitsSignature ? 'awaiting_signatures' : state]?.tone ?? 'off';
 
@@ -30,6 +32,16 @@ const columns: readonly Column<ClientOrder>[] = [
       <>
         {unbroken(contractId ?? 'Sem contrato')}
         <small>{orderId}</small>
+      </>
+    ),
+  },
+  {
+    name: 'Seu papel',
+    className: styles.role,
+    of: ({ role, borrower }) => (
+      <>
+        {roleWords[role]}
+        {role !== 'borrower' && <small>Tomador: {borrower}</small>}
       </>
     ),
   },

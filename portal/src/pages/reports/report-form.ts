@@ -2,6 +2,7 @@ import type { Report, ReportKind } from '../../../../src/client/openapi.ts';
 import type { Body } from '../../api/client.ts';
 import { isoDay, plainDocument, startOfDay } from '../../format.ts';
 import { failureWords } from '../../words/order-state.ts';
+import { previousWords, type repeatWords } from '../../words/reports.ts';
 import { parameterName } from '../../words/words.ts';
 import { amountWords, type OrderSearch, orderQuery, views } from '../orders/order-query.ts';
 
@@ -136,21 +137,30 @@ export const reportBody = (
 
 const isSchedulable = (name: string): boolean => name === 'areaId' || name === 'contractId';
 
-/** Whether the request can be scheduled: it names no person or order, and its period moves with each run. */
-export const isRepeatable = (
-  { period }: ReportState,
-  kind: ReportKind | undefined,
-  { parameters = {} }: ReportBody,
-): boolean =>
-  (period === 'month' || period === 'all') &&
+/** Whether the request can be scheduled: it names no person or order. */
+export const isRepeatable = (kind: ReportKind | undefined, { parameters = {} }: ReportBody): boolean =>
   (kind?.parameters.some(({ name }) => isSchedulable(name)) ?? false) &&
   (kind?.parameters.every(({ name, required }) => !required || isSchedulable(name)) ?? false) &&
   Object.entries(parameters).every(
     ([name, value]) => value === undefined || name === 'details' || isSchedulable(name),
   );
 
+/** What each report of a schedule covers. `previous` is the day, week or month before it. */
+export type Covered = 'previous' | 'month' | 'all';
+
+/** The choices for a schedule. Thirty days would miss or repeat some of a month's orders. */
+export const coveredOptions = (every: keyof typeof repeatWords): { value: Covered; name: string }[] => [
+  { value: 'previous', name: previousWords[every] },
+  ...(every === 'month' ? [] : [{ value: 'month' as const, name: 'Os 30 dias anteriores' }]),
+  { value: 'all', name: 'Todas as ordens' },
+];
+
 /** Converts a request to the `report` and `days` of a schedule. */
-export const scheduleBody = ({ period }: ReportState, { from: _from, to: _to, ...report }: ReportBody) => ({
-  days: period === 'month' ? 30 : undefined,
+export const scheduleBody = (
+  every: keyof typeof repeatWords,
+  covered: Covered,
+  { from: _from, to: _to, ...report }: ReportBody,
+) => ({
+  days: ({ previous: every === 'day' ? 1 : undefined, month: 30, all: 'all' } as const)[covered],
   report,
 });

@@ -24,8 +24,11 @@ import { useDesk } from '../../session/session.tsx';
 import { kindTitle, ownOrdersPurpose, reportFormat } from '../../words/reports.ts';
 import { archivedStatus, parameterName } from '../../words/words.ts';
 import { useIsClient } from '../companies/links.tsx';
+import type { Repeat } from './repeat-fields.tsx';
 import { RepeatFields, repeatFor, untilOf } from './repeat-fields.tsx';
 import {
+  type Covered,
+  coveredOptions,
   hasField,
   isRepeatable,
   listFilterWords,
@@ -77,17 +80,24 @@ export const ReportRequest = ({
   const asked = reportBody(state, kind);
   const body = { ...asked, parameters: { ...asked.parameters, ...listParameters(parameters, person.id) } };
   const [repeat, setRepeat] = useState(() => repeatFor(''));
-  const mayRepeat = isRepeatable(state, kind, body);
+  const [covered, setCovered] = useState<Covered>('previous');
+  const mayRepeat = isRepeatable(kind, body);
   const every = mayRepeat && repeat.every;
   const send = useChange(async () => {
     if (every)
       await call('POST /v1/reports/schedules', {
-        body: { every, hour: repeat.hour, until: untilOf(repeat), ...scheduleBody(state, body) },
+        body: { every, hour: repeat.hour, until: untilOf(repeat), ...scheduleBody(every, covered, body) },
       });
     else await retryWhileInProgress(() => call('POST /v1/reports', { body, idempotencyKey: keyOf(body) }));
     forget();
     await navigate({ to: '/relatorios', search: {} });
   });
+  const changeRepeat = (next: Repeat): void => {
+    setRepeat(next);
+    if (next.every !== repeat.every) {
+      setCovered('previous');
+    }
+  };
   const filters = listFilterWords(parameters);
   const form = useRef<HTMLFormElement>(null);
   // Focus the first field when the panel opens.
@@ -117,15 +127,25 @@ export const ReportRequest = ({
           <FormErrors problem={send.problem} />
           {filters.length > 0 && <p className="soft">Filtros da lista: {filters.join(' · ')}</p>}
           {kind && <Parameters state={state} kind={kind} change={change} />}
-          <SegmentField label="Período" {...field('period')} options={periods} />
-          {state.period === 'dates' && (
+          {every ? (
+            <SelectField
+              label="Cada relatório cobre"
+              pointer="/days"
+              options={coveredOptions(every)}
+              value={covered}
+              onChange={(value) => setCovered(value as Covered)}
+            />
+          ) : (
+            <SegmentField label="Período" {...field('period')} options={periods} />
+          )}
+          {!every && state.period === 'dates' && (
             <div className="columns">
               <TextField label="De" {...field('from')} type="date" />
               <TextField label="Até" {...field('to')} type="date" />
             </div>
           )}
           <SelectField label="Formato" {...field('format')} options={isClient ? clientFormats : formats} />
-          {mayRepeat && <RepeatFields repeat={repeat} onChange={setRepeat} once="Só agora" />}
+          {mayRepeat && <RepeatFields repeat={repeat} onChange={changeRepeat} once="Só agora" />}
           {!isClient && (
             <AreaField
               label="Para que os dados são necessários"

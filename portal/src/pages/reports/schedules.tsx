@@ -10,9 +10,23 @@ import { Section } from '../../parts/section.tsx';
 import { StateWord } from '../../parts/state.tsx';
 import { Table } from '../../parts/table.tsx';
 import { useDesk } from '../../session/session.tsx';
-import { repeatWords, reportTitle } from '../../words/reports.ts';
+import { previousWords, repeatWords, reportTitle } from '../../words/reports.ts';
 
 const lastDay = ({ until }: ReportSchedule): string => day(new Date(Date.parse(until) - 1).toISOString());
+
+/** A query chooses its own period. */
+const coveredWords = ({ kind, covers, every, days }: ReportSchedule): string => {
+  if (kind === 'query') {
+    return '';
+  }
+  const previous = previousWords[covers === 'days' ? 'day' : every].toLowerCase();
+  const words = {
+    previous,
+    days: days === 1 ? previous : `os ${days} dias anteriores`,
+    all: 'todas as ordens',
+  };
+  return ` · cobre ${words[covers]}`;
+};
 
 /** Lists the user's schedules, if there are any. */
 export const Schedules = () => {
@@ -39,6 +53,7 @@ export const Schedules = () => {
                 <ScheduleName schedule={schedule} />
                 <small>
                   {repeatWords[schedule.every]}, até {lastDay(schedule)}
+                  {coveredWords(schedule)}
                   {schedule.email && ` · avisa ${schedule.email}`}
                 </small>
               </>

@@ -1,0 +1,60 @@
+// A CPF without its leading zeros escapes the usual masks, which go by its eleven digits. So a masked report pads every
+// number in a column of parties, unless the column is known to hold customer codes, and masks those numbers in the
+// order's JSON too.
+import { type DuckDBConnection, DuckDBScalarFunction, VARCHAR } from '@duckdb/node-api';
+import { type IdKinds, maskShortCpfs, shortCpfPattern } from '../../archive/archive.ts';
+import type { KindColumn } from '../kinds/kind.ts';
+
+const shortId = '[0-9]{1,10}|[0-9]{11}[?]';
+
+const paddedListSql = (list: string): string =>
+  `list_transform(${list}, lambda id: CASE WHEN regexp_full_match(id, '${shortId}') THEN lpad(rtrim(id, '?'), 11, '0') ELSE id END)`;
+
+/** Returns SQL for a column's value with its ids padded, or undefined if it has none that may be CPFs. */
+export const paddedSql = (value: string, { type, ids }: KindColumn, kinds: IdKinds): string | undefined => {
+  if (ids === undefined || kinds[ids] === 'codes') {
+    return undefined;
+  }
+  if (type === 'list') {
+    return paddedListSql(value);
+  }
+  return `CASE WHEN regexp_matches(${value}, '(^|, )(${shortId})(,|$)')
+    THEN array_to_string(${paddedListSql(`string_split(${value}, ', ')`)}, ', ') ELSE ${value} END`;
+};
+
+const functionName = 'lastro_mask_short_cpfs';
+
+/** Registers the DuckDB function that `withoutShortCpfsSql` calls. It takes JSON text, and ids separated by spaces. */
+export const registerShortCpfs = (connection: DuckDBConnection): void => {
+  connection.registerScalarFunction(
+    DuckDBScalarFunction.create({
+      name: functionName,
+      parameterTypes: [VARCHAR, VARCHAR],
+      returnType: VARCHAR,
+      mainFunction: (_info, input, output) => {
+        const [texts, ids] = [input.getColumnValues(0), input.getColumnValues(1)];
+        for (const [row, text] of texts.entries()) {
+          output.setItem(
+            row,
+            typeof text === 'string' ? maskShortCpfs(text, String(ids[row]).split(' ')) : null,
+          );
+        }
+        output.flush();
+      },
+    }),
+  );
+};
+
+/** Returns SQL for a JSON column of an order, with the short CPFs of its parties masked. */
+export const withoutShortCpfsSql = (column: string, kinds: IdKinds): string => {
+  const columns = [
+    ...(kinds.requester === 'codes' ? [] : ['cliente_requisitante_id']),
+    ...(kinds.participant === 'codes' ? [] : [`array_to_string(cliente_participante_id, ' ')`]),
+  ];
+  if (columns.length === 0) {
+    return column;
+  }
+
+  const ids = `concat_ws(' ', ${columns.join(', ')})`;
+  return `CASE WHEN regexp_matches(${ids}, '(^| )(${shortCpfPattern})( |$)') THEN ${functionName}(${column}, ${ids}) ELSE ${column} END`;
+};
