@@ -17,6 +17,7 @@ const checkout = join(import.meta.dirname, '..');
 const tinyRuns = Object.entries(benchmarks).filter(([, args]) => args !== null);
 
 const missingParts: Record<string, () => string | undefined> = {
+  'backup-files.ts': () => (spawnSync('rsync', ['--version']).error ? 'rsync is not installed' : undefined),
   'failover.ts': () => ownPostgresMissing,
   'portal.ts': chromiumMissing,
   'load/load-mysql.ts': mariadbMissing,

@@ -7,6 +7,7 @@ export const benchmarks: Record<string, string | null> = {
   'archive/archive-bytes.ts': '--orders 200',
   'archive/desk-archive.ts': '--orders 100',
   'aws-files.ts': '--sizes 10000',
+  'backup-files.ts': '--files 500 --runs 1',
   'consolidate/consolidate.ts':
     '--files 200 --runs 1 --sizes 100,200 --s3-files 200 --shared-sizes 250000 --parts compare,linear,s3,shared,parquet',
   'dashboards.ts': '--rows 2000 --runs 1',

@@ -57,7 +57,7 @@ jobs:
       - if: startsWith(matrix.job, 'peers-')
         name: Install the programs that the tests do not install themselves
         run: |
-          apt-get install -y -qq buildah jq libfaketime pgbouncer pgloader prometheus python3-pip python3-venv
+          apt-get install -y -qq buildah jq libfaketime pgbouncer pgloader prometheus python3-pip python3-venv rsync
           conda() { micromamba create -q -y -c conda-forge -p "$@"; }
           conda ~/.cache/lastro/opentofu opentofu=1.11.5 terraform-provider-aws=6.46.0
           conda ~/.cache/lastro/compose docker-compose=5.5.1 caddy=2.11.2

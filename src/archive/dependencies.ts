@@ -2,8 +2,8 @@ import { openConfiguredLake } from '../lake/lake.ts';
 import { type CliContext, withOpened } from '../platform/cli/context.ts';
 import { workFolder } from '../platform/cli/temp-dir.ts';
 import { type Config, parseConfig } from '../platform/config.ts';
+import { isBackedUp } from '../platform/journal/backed-up.ts';
 import { openJournal } from '../platform/journal/journal.ts';
-import { isWalCopied } from '../platform/postgres/wal-copy.ts';
 import { installationKeys } from '../platform/security/installation-secrets.ts';
 import { type DynamoDbOptions, openDynamoDb } from './dynamodb/client.ts';
 import { type OrdersTable, OrdersTableError } from './dynamodb/orders-table.ts';
@@ -73,7 +73,7 @@ export const openArchive = async (context: CliContext) => {
     stagingFolder: await workFolder(config.LASTRO_HOME),
     limits: defaultLimits,
     removeDelayMs: config.ARCHIVE_REMOVE_DELAY_HOURS * 3_600_000,
-    isLogCopied: () => isWalCopied(pool),
+    isLogCopied: () => isBackedUp({ db: pool, store: lake.store }),
     segments: 4,
     request: {
       table: config.LASTRO_ORDERS_TABLE,

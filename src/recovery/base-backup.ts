@@ -40,6 +40,19 @@ const describedBackup = z.object({
   volumes: z.int(),
   /** Uncompressed size of the server's files. */
   bytes: z.int(),
+  /** The copy of a folder store that goes with it. Null if that folder was missing; absent if none was needed. */
+  files: z
+    .object({
+      /** The record of the files' index that the copy reached. */
+      record: z.int(),
+      /** The start of the recovery window. The files of earlier times may have expired. */
+      keptFrom: z.iso.datetime(),
+      /** The store's URL, and then its former ones. */
+      addresses: z.array(z.string()),
+      /** The location of each lake table's metadata file. */
+      tables: z.record(z.string(), z.string()),
+    })
+    .nullish(),
 });
 
 /** A copy of a server's files, onto which WAL is replayed. */
@@ -138,20 +151,15 @@ type TakeBackup = {
   readonly url: string;
   readonly db: Pick<Pool, 'query'>;
   readonly store: Store;
-  /**
-   * The keys, secrets and database password from `LASTRO_HOME`, for an embedded database; see
-   * `home-files.ts`.
-   */
-  readonly homeFiles?: string | undefined;
 };
 
 /**
- * Copies a running server's files to the backup store, with the WAL that makes them consistent. `backup.json`
- * is written last, and marks the backup as complete.
+ * Copies a running server's files to the backup store, with the WAL that makes them consistent. The backup
+ * counts only after `completeBaseBackup`.
  * @throws ExpectedError for a server with tablespaces
  */
 export const takeBaseBackup = async (
-  { url, store, db, homeFiles }: TakeBackup,
+  { url, store, db }: TakeBackup,
   { signal, progress }: { signal: AbortSignal; progress: (bytes: number) => void },
 ): Promise<BaseBackup> => {
   const started = await identifyServer(db);
@@ -191,7 +199,7 @@ export const takeBaseBackup = async (
     const [first, last] = [positions[0], positions.at(-1)];
     if (!first?.recptr || !last?.recptr)
       throw new Error("the server did not report the backup's start and end positions");
-    const backup: BaseBackup = {
+    return {
       ...of,
       timeline: Number(first.tli),
       version: started.version,
@@ -203,10 +211,20 @@ export const takeBaseBackup = async (
       volumes,
       bytes,
     };
-    if (homeFiles !== undefined) await store.put(homeKey(of), homeFiles);
-    await store.put(descriptionKey(of), `${JSON.stringify(backup, null, 2)}\n`);
-    return backup;
   });
+};
+
+/**
+ * Writes `backup.json`, which marks a backup as complete.
+ * @param homeFiles the keys, secrets and database password of an embedded database; see `home-files.ts`
+ */
+export const completeBaseBackup = async (
+  store: Store,
+  backup: BaseBackup,
+  homeFiles: string | undefined,
+): Promise<void> => {
+  if (homeFiles !== undefined) await store.put(homeKey(backup), homeFiles);
+  await store.put(descriptionKey(backup), `${JSON.stringify(backup, null, 2)}\n`);
 };
 
 /**

@@ -43,13 +43,23 @@ export const recoveryQueues = [runQueue(backupRun), runQueue(drillRun)];
 /** Schedules in UTC; 01:30 is 22:30 in Brasília. */
 export const crons = { hourly: '30 * * * *', daily: '30 1 * * *', weekly: '0 4 * * 0' } as const;
 
-type Paces = Pick<Config, 'BACKUP_SCHEDULE' | 'DRILL_SCHEDULE'>;
+type Paces = Pick<Config, 'BACKUP_STORE' | 'BACKUP_SCHEDULE' | 'DRILL_SCHEDULE'>;
+
+/** Returns how often Lastro takes base backups. */
+export const backupPace = ({ BACKUP_STORE, BACKUP_SCHEDULE }: Paces): 'off' | 'hourly' | 'daily' => {
+  const pace = BACKUP_SCHEDULE ?? (BACKUP_STORE === undefined ? 'off' : 'daily');
+  return pace === 'external' ? 'off' : pace;
+};
+
+/** The age at which `lastro backup` takes a base backup by itself. With a schedule, that is when a run has been missed. */
+export const maxBackupAgeDays = (config: Paces & Pick<Config, 'BACKUP_KEEP_DAYS'>): number =>
+  backupPace(config) === 'off' ? config.BACKUP_KEEP_DAYS : 1.1;
 
 /** Returns the configured backup and drill schedules. `cron` is undefined if a schedule is disabled. */
-export const recoverySchedules = ({ BACKUP_SCHEDULE, DRILL_SCHEDULE }: Paces) =>
+export const recoverySchedules = (config: Paces) =>
   [
-    { kind: backupRun, pace: BACKUP_SCHEDULE },
-    { kind: drillRun, pace: DRILL_SCHEDULE },
+    { kind: backupRun, pace: backupPace(config) },
+    { kind: drillRun, pace: config.DRILL_SCHEDULE },
   ].map(({ kind, pace }) => ({ kind, cron: pace === 'off' ? undefined : crons[pace] }));
 
 /** Schedules base backups and restore drills, also if `lastro backup` is the one that runs them. */

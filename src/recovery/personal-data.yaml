@@ -14,4 +14,4 @@
     active_region: { plain: region }
     backup_service: { plain: store error }
   store:
-    - { prefix: backup/, about: Base backups and WAL, erasure: expires }
+    - { prefix: backup/, about: "Base backups, WAL and the copies of a folder store's files", erasure: expires }

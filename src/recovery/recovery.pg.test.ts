@@ -100,10 +100,7 @@ describe('a database whose WAL is streamed', () => {
     await own.server.untilCopied();
     await receiver.stop();
     const started = Date.now();
-    expect(await inOwn('backup', 'base')).toMatchObject({
-      exitCode: 0,
-      stderr: expect.stringContaining(`not in the backups: copy ${join(own.server.home, 'store')} to`),
-    });
+    expect(await inOwn('backup', 'base')).toMatchObject({ exitCode: 0, stderr: '' });
     expect((await inOwn('drill')).stdout).toContain('keep `lastro backup` running as a service');
     const drilled = await inOwn('drill', '--json');
     expect(drilled.exitCode).toBe(1);

@@ -9,6 +9,7 @@ export {
   markDatabaseCreated,
   requireDatabaseOrFirstStart,
 } from './first-start.ts';
+export { backupPace, maxBackupAgeDays } from './jobs.ts';
 export { findServerPrograms } from './programs.ts';
 export { type EnteredRegion, enterRegion, type HandOver, openRegion } from './region/enter.ts';
 export { findEmbeddedStandby, findFormerPrimary } from './region/former-primary.ts';

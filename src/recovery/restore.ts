@@ -8,6 +8,7 @@ import { parseLsn } from '../platform/postgres/lsn.ts';
 import type { Db } from '../platform/postgres/pool.ts';
 import { type BaseBackup, listBaseBackups, readHome } from './base-backup.ts';
 import { fillEmptyFolder } from './empty-folder.ts';
+import { type RestoredStore, restoreFiles, type StoreTarget } from './files/restore-files.ts';
 import { writeHomeFiles } from './home-files.ts';
 import {
   type BackupChain,
@@ -25,10 +26,12 @@ import { checkSegmentHeader, DamagedWalError, openWalReader } from './wal/record
 import { historyName, type Replay, type Segment, segmentName } from './wal/segments.ts';
 
 export type RestoreRequest = RestoreTarget & {
-  /** Restore as far as the first missing or damaged WAL segment, and accept the loss of what follows it. */
+  /** Accept the loss of what follows the first missing or damaged WAL segment, and of files that the backup lacks. */
   readonly incomplete?: boolean | undefined;
   /** Fail on a damaged base backup, instead of using the previous one. A drill must report the damage. */
   readonly noFallback?: boolean | undefined;
+  /** The object store, whose lost files come back if it is a folder. Default: only the database is restored. */
+  readonly objectStore?: StoreTarget | undefined;
   readonly notice?: ((line: string) => void) | undefined;
 };
 
@@ -41,12 +44,13 @@ export type RestoredFiles = {
    * point-in-time restore may stop before this time.
    */
   readonly walEndsAt: Date;
+  readonly objectStore: RestoredStore | undefined;
 };
 
 /**
  * Creates a PostgreSQL data folder from a base backup and the WAL after it. At its first start the server replays the
  * WAL and begins a new timeline. It refuses to start unless replay reaches the requested time or the last stored record.
- * Never writes to the store.
+ * Never writes to the backup store.
  * @throws ExpectedError if the folder is not empty, there is no suitable backup, or the WAL is damaged
  */
 export const restoreData = (request: RestoreRequest, folder: string): Promise<RestoredFiles> =>
@@ -68,7 +72,13 @@ const writeData = async (request: RestoreRequest, data: string): Promise<Restore
 
   const readFetched = (segment: Segment) => readFile(join(pgWal, segmentName(segment, backup.segmentBytes)));
   const walEndsAt = (await findLastCommit(chain, replay, readFetched)) ?? new Date(backup.finishedAt);
-  return { backup, timeline, walEndsAt };
+
+  const time = at && at < walEndsAt ? at : walEndsAt;
+  const backups = await listBaseBackups(request.store, backup.system);
+  const objectStore =
+    request.objectStore &&
+    (await restoreFiles(chain.archive, { ...request.objectStore, backups, time, incomplete, notice }));
+  return { backup, timeline, walEndsAt, objectStore };
 };
 
 /** Extracts the newest suitable base backup that is not damaged, and returns it with the WAL to replay on it. */

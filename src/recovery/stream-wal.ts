@@ -3,13 +3,15 @@ import type { Pool } from 'pg';
 import type { Config } from '../platform/config.ts';
 import { findEmbeddedPostgres } from '../platform/postgres/embedded.ts';
 import { openPool } from '../platform/postgres/pool.ts';
+import { configuredStoreUrl } from '../platform/store/configured-store.ts';
 import type { Store } from '../platform/store/store.ts';
 import { codeOf, messageOf } from '../shared/errors.ts';
 import { skipRepeatedLines } from '../shared/repeated-lines.ts';
 import { isBackupDue, isCovered, requireBackupRole, runBackup } from './backup.ts';
 import { listBaseBackups, updateHome } from './base-backup.ts';
+import { keepCopying } from './files/continuous.ts';
 import { readHomeFiles } from './home-files.ts';
-import { backupRun } from './jobs.ts';
+import { backupRun, maxBackupAgeDays } from './jobs.ts';
 import { watchLease } from './region/watch.ts';
 import { recordLoss } from './service-state.ts';
 import { type ReceiveWal, receiveWal, type WalStart } from './wal/receiver.ts';
@@ -32,9 +34,9 @@ export type StreamWalDeps = {
 };
 
 /**
- * Stores the database's WAL until `signal` aborts, across restarts of the server and outages of the store.
+ * Stores the database's WAL and a folder store's files until `signal` aborts, across restarts of the server and outages of the store.
  * Takes a base backup whenever the stored backups cannot restore the database's current state, or the newest
- * is older than the recovery window. Writes nothing while another region holds the lease.
+ * is too old. Writes nothing while another region holds the lease.
  * @throws TimelineConflictError
  */
 export const streamWal = async (deps: StreamWalDeps): Promise<void> => {
@@ -83,6 +85,9 @@ export const streamWal = async (deps: StreamWalDeps): Promise<void> => {
  */
 const defaultCheckEveryMs = 30_000;
 
+/** How long the WAL stays unconfirmed for the first copy of the files. A longer copy must not leave orders without theirs. */
+const catchUpMs = 2_000;
+
 const followServer = async (
   deps: StreamWalDeps,
   connection: Pick<ReceiveWal, 'url' | 'sender'>,
@@ -104,10 +109,8 @@ const followServer = async (
     // the current segment again.
     if (!covered && restorable) return stream.abort();
     restorable = covered;
-    if (covered && !(await isBackupDue(present.archive, config.BACKUP_KEEP_DAYS))) return;
-    const reason = covered
-      ? 'the newest is older than BACKUP_KEEP_DAYS'
-      : 'none in the store leads to the present';
+    if (covered && !(await isBackupDue(present.archive, maxBackupAgeDays(config)))) return;
+    const reason = covered ? 'the newest is too old' : 'none in the store leads to the present';
     notice(`taking a base backup: ${reason}`, 'info');
     const { id, bytes } = await runBackup({ pool: db, store, config, signal });
     restorable = true;
@@ -131,7 +134,15 @@ const followServer = async (
     const onStart = (start: WalStart, stored: () => bigint): void => {
       started();
       void deps.onStart?.(start);
-      checking = Promise.all([keepChecking(start, stored), keepHomeFiles({ ...deps, signal }, start)]);
+      const caughtUp = Promise.withResolvers<void>();
+      const url = configuredStoreUrl(config);
+      checking = Promise.all([
+        keepCopying({ db, url, backup: start.archive, signal, notice, onCaughtUp: caughtUp.resolve }),
+        Promise.race([caughtUp.promise, sleep(catchUpMs, undefined, { ref: false })]).then(() =>
+          keepChecking(start, stored),
+        ),
+        keepHomeFiles({ ...deps, signal }, start),
+      ]);
     };
     await receiveWal({ ...connection, db, store, signal, timing, isRestorable: () => restorable, onStart });
   } finally {

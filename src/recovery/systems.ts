@@ -7,6 +7,7 @@ import type { Db } from '../platform/postgres/pool.ts';
 import type { Store } from '../platform/store/store.ts';
 import { plainCount } from '../shared/wording/counted.ts';
 import { type BaseBackup, baseFolderOf, listBaseBackups, removeBaseBackup } from './base-backup.ts';
+import { filesFolderOf } from './files/file-index.ts';
 import { identifyServer } from './server.ts';
 import { walFoldersOf } from './wal/archive.ts';
 import { findActiveTimeline, type Watch } from './wal/timelines.ts';
@@ -69,11 +70,11 @@ export const requireFormerSystem = async (
   return backups;
 };
 
-/** Removes a system's base backups and WAL. If it is interrupted, the next call removes the rest. */
+/** Removes a system's base backups, files and WAL. If it is interrupted, the next call removes the rest. */
 export const removeSystem = async (store: Store, system: string): Promise<void> => {
   // Delete base backups first: a backup left without its WAL would restore to an earlier time than expected.
   for (const backup of await listBaseBackups(store, system)) await removeBaseBackup(store, backup);
 
-  for (const folder of [baseFolderOf(system), ...walFoldersOf(system)])
+  for (const folder of [baseFolderOf(system), filesFolderOf(system), ...walFoldersOf(system)])
     await mapSettled(await Array.fromAsync(store.list(folder)), 8, ({ key }) => store.remove(key));
 };

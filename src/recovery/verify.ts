@@ -1,5 +1,7 @@
 import { ExpectedError } from '../platform/errors.ts';
-import type { BaseBackup } from './base-backup.ts';
+import { type BaseBackup, listBaseBackups } from './base-backup.ts';
+import { coveredPart, type Period, readCoverage } from './files/coverage.ts';
+import { verifyFiles } from './files/verify-files.ts';
 import {
   type BackupChain,
   branchLimit,
@@ -27,25 +29,31 @@ export type BackupVerdict = {
   readonly timelines: readonly Timeline[];
   readonly backups: number;
   readonly segments: number;
+  /** The files of a folder store. Null if the backups have no copy of one. */
+  readonly files: number | null;
   /** The periods to which the database can be restored, oldest first. There are several if the WAL has gaps. */
-  readonly restorable: readonly { readonly from: Date; readonly to: Date }[];
+  readonly restorable: readonly Period[];
   readonly problems: readonly string[];
   /** The ids of the base backups that cannot be read, or after which WAL is missing. */
   readonly broken: readonly string[];
 };
 
 /**
- * Reads every base backup and every WAL record of a timeline, without a server and without writing anything.
+ * Reads every base backup and WAL record of a timeline, and every copied file, without a server and without writing anything.
  * @throws ExpectedError if there is no backup, or the database or the timeline is ambiguous
  */
 export const verifyBackups = async (
-  target: Omit<RestoreTarget, 'at'> & { readonly running?: ServerIdentity | undefined },
+  target: Omit<RestoreTarget, 'at'> & {
+    readonly running?: ServerIdentity | undefined;
+    /** Whether the installation is known to have a folder store that the backups must have a copy of. */
+    readonly needsFiles?: boolean;
+  },
   signal?: AbortSignal,
 ): Promise<BackupVerdict> => {
   const chain = await findChain(target, target.running);
   const problems: string[] = [];
   const broken: string[] = [];
-  const restorable: { from: Date; to: Date }[] = [];
+  const restorable: Period[] = [];
   let damaged = false;
   let [segments, coveredTo] = [0, -1n];
   for (const backup of chain.backups) {
@@ -67,6 +75,10 @@ export const verifyBackups = async (
     const from = new Date(backup.finishedAt);
     restorable.push({ from, to: read.lastCommit && read.lastCommit > from ? read.lastCommit : from });
   }
+
+  const copy = await verifyCopy(chain, restorable, target.needsFiles ?? false, signal);
+  problems.push(...copy.problems);
+  damaged ||= copy.isDamaged;
   return {
     intact: problems.length === 0,
     damaged,
@@ -76,10 +88,36 @@ export const verifyBackups = async (
     timelines: listTimelines(chain.wal),
     backups: chain.backups.length,
     segments,
-    restorable,
+    files: copy.files,
+    restorable: copy.restorable,
     problems: [...new Set(problems)],
     broken,
   };
+};
+
+/** Verifies the copy of a folder store, and narrows the database's restorable periods to those that it covers. */
+const verifyCopy = async (
+  { archive, backups }: BackupChain,
+  periods: readonly Period[],
+  needsFiles: boolean,
+  signal: AbortSignal | undefined,
+) => {
+  const coverage = await readCoverage(archive, await listBaseBackups(archive.store, archive.system));
+  const newest = backups.at(-1);
+  const restorable = periods.flatMap((period) => coveredPart(period, backups, coverage));
+  const remedy = "run `lastro backup base` where the object store's folder is";
+
+  if (!coverage || !newest) {
+    const isMissing = needsFiles || newest?.files === null;
+    const problems = isMissing ? [`the backups have no copy of the object store: ${remedy}`] : [];
+    return { files: null, restorable, problems, isDamaged: false };
+  }
+
+  const verdict = await verifyFiles(archive, { newest, coverage }, signal);
+  const end = Math.max(Date.parse(newest.finishedAt), ...periods.map(({ to }) => +to));
+  const isBehind = +coverage.until < end && (needsFiles || newest.files !== undefined);
+  const behind = `the object store's files are copied only until ${coverage.until.toISOString()}: ${remedy}`;
+  return { ...verdict, restorable, problems: [...verdict.problems, ...(isBehind ? [behind] : [])] };
 };
 
 /** Reads the WAL that follows a base backup, up to its end or the first `problem`. */

@@ -1,3 +1,4 @@
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect } from 'vitest';
 import { cpfOf } from '../../sandbox/documents.ts';
@@ -33,8 +34,15 @@ export type Model = {
   readonly holds: Set<string>;
   /** Ids of the access withdrawals (`lastro access withdraw`) that are in force. */
   readonly withdrawals: Set<string>;
-  /** When each step ran, by the database's clock, and on which simulated day. */
-  readonly history: { readonly from: Date; readonly to: Date; readonly day: number }[];
+  /** The ids of the loaded rows and of the acknowledged orders, which go back in time with the database. */
+  written: readonly string[];
+  /** When each step ran, by the database's clock, on which simulated day, and what was written before and after it. */
+  readonly history: {
+    readonly from: Date;
+    readonly to: Date;
+    readonly day: number;
+    readonly written: readonly (readonly string[])[];
+  }[];
   day: number;
   serial: number;
 };
@@ -45,6 +53,7 @@ export const newModel = (): Model => ({
   erased: [],
   holds: new Set(),
   withdrawals: new Set(),
+  written: [],
   history: [],
   day: 0,
   serial: 3,
@@ -126,14 +135,42 @@ const erase: Step = async (world, model, draw) => {
   if (exitCode === 0) model.erased.push(cpf);
 };
 
+const load: Step = async ({ site }, model, draw) => {
+  const ids = Array.from({ length: 1 + draw(3) }, () => `row${++model.serial}`);
+  const file = join(site.folder, `${ids[0]}.csv`);
+  await writeFile(file, `id\n${ids.join('\n')}\n`);
+  await site.lastro('load', file, '--table', 'banco.linhas');
+  model.written = [...model.written, ...ids].sort();
+};
+
+const readWritten = async (site: Installation): Promise<string[]> => {
+  const { rows: orders } = await site.pool().query<{ id: string }>('SELECT envelope_id AS id FROM envelopes');
+  const hasTable = await site.withLake((lake) => findTable(lake, 'banco.linhas'));
+  const loaded = hasTable ? await query<{ id: string }>(site, 'SELECT id FROM banco.linhas') : [];
+  return [...orders, ...loaded].map(({ id }) => id).sort();
+};
+
 const restore: Step = async (world, model, draw) => {
-  const { site } = world;
-  const { from, to } = pick(
+  const { from, to, written } = pick(
     model.history.filter(({ day }) => model.day - day < windowDays),
     draw,
   );
   const at = new Date(from.getTime() + draw(to.getTime() - from.getTime() + 1));
-  const { isBehind, keysWhileDown } = await world.restore(at);
+  await recover(world, model, await world.restore(at, draw(2) === 0), written);
+};
+
+const loseEverything: Step = async (world, model) =>
+  recover(world, model, await world.restore(undefined, true), [model.written]);
+
+/** Reconciles a restored database, which must have exactly the rows and orders of one of the `possible` states. */
+const recover = async (
+  world: World,
+  model: Model,
+  { isBehind, keysWhileDown }: Awaited<ReturnType<World['restore']>>,
+  possible: readonly (readonly string[])[],
+): Promise<void> => {
+  const { site } = world;
+  expect(await storedKeys(site)).toEqual(expect.arrayContaining(keysWhileDown));
   if (isBehind) {
     await expect(maintain(site)).rejects.toThrow('older than the object store');
     expect(await site.attempt('archive', 'run')).toMatchObject({ exitCode: 1 });
@@ -144,6 +181,8 @@ const restore: Step = async (world, model, draw) => {
     .pool()
     .query(`UPDATE leases SET expires_at = now() - interval '1 second' WHERE name NOT LIKE 'backup/%'`);
   expect((await world.reconcile()).result).toMatchObject({ finished: true, problems: [] });
+  model.written = await readWritten(site);
+  expect(possible).toContainEqual(model.written);
   await checkInvariants(world, model);
 };
 
@@ -152,9 +191,10 @@ export const steps: Record<string, readonly [number, Step]> = {
   order: [
     2,
     async ({ site, api }, model, draw) => {
-      await api().place(
+      const { orderKey } = await api().place(
         orderOf('alone', { requester: { type: 'person', document: pick(model.people, draw) } }),
       );
+      model.written = [...model.written, orderKey].sort();
       await exportDesk(site);
     },
   ],
@@ -220,7 +260,10 @@ export const steps: Record<string, readonly [number, Step]> = {
     },
   ],
   maintenance: [3, ({ site }, model, draw) => passDays(site, model, pick([0, 1, 3, 6], draw))],
+  load: [3, load],
+  'base backup': [1, ({ site }) => site.lastro('backup', 'base')],
   restore: [3, restore],
+  'restore after losing everything': [3, loseEverything],
 };
 
 const passDays = async (site: Installation, model: Model, days: number): Promise<void> => {

@@ -25,18 +25,20 @@ const failedAt = (sequence: readonly string[], at: number) => (error: Error) => 
 
 const runSequence = async (kind: 'directory' | 's3', seed: number): Promise<void> => {
   const { draw, names } = sequenceOf(steps, seed);
-  const sequence = ['archive', ...names, 'restore'];
+  const sequence = ['archive', ...names, 'restore after losing everything', 'restore'];
   const model = newModel();
   const world = await openWorld(kind);
   try {
     for (const [at, name] of sequence.entries()) {
-      const from = await world.now();
+      const [from, before] = [await world.now(), model.written];
       await steps[name]?.[1](world, model, draw).catch(failedAt(sequence, at));
       const to = await world.now();
       // Record the time range of this step, which a later restore may target. For a restore step only its end
       // is a valid target, since there is no database while it runs. A maintenance step advances the
       // simulated day before it runs, so record the new day.
-      model.history.push({ from: name === 'restore' ? to : from, to, day: model.day });
+      const isRestore = name.startsWith('restore');
+      const written = isRestore ? [model.written] : [before, model.written];
+      model.history.push({ from: isRestore ? to : from, to, day: model.day, written });
     }
     await checkAfterRetention(world, model);
   } finally {

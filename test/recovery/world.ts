@@ -5,6 +5,7 @@ import { reconcile } from '../../src/entry/recovery/reconcile.ts';
 import { parseConfig } from '../../src/platform/config.ts';
 import { isBehind } from '../../src/platform/journal/state.ts';
 import { openDirectoryStore } from '../../src/platform/store/directory.ts';
+import { storeTargetOf } from '../../src/recovery/backup-store.ts';
 import { restoreHome } from '../../src/recovery/restore.ts';
 import { type Desk, openDesk } from '../services/builders/desk.ts';
 import { copyTemplateCluster } from '../services/servers/template-cluster.ts';
@@ -40,8 +41,13 @@ export type World = {
    * Destroys the database and restores it to time `at`. Returns whether Lastro detects that the restored
    * database is behind the object store, and the store's keys before the restore. The keys are listed after
    * the API stops, because until then it writes the journal to the store.
+   * @param at default: the end of the backups
+   * @param losesAll also destroys the whole home and a folder store, while the backup service is running
    */
-  readonly restore: (at: Date) => Promise<{ isBehind: boolean; keysWhileDown: string[] }>;
+  readonly restore: (
+    at: Date | undefined,
+    losesAll?: boolean,
+  ) => Promise<{ isBehind: boolean; keysWhileDown: string[] }>;
   readonly reconcile: () => ReturnType<typeof reconcile>;
   readonly close: () => Promise<void>;
 };
@@ -80,13 +86,15 @@ export const openWorld = async (kind: 'directory' | 's3', { decides = false } = 
     site,
     api: () => api as Desk,
     now: async () => (await site.pool().query('SELECT clock_timestamp() AS now')).rows[0].now,
-    restore: async (at) => {
+    restore: async (at, losesAll = false) => {
       await running.act('the last commit of this timeline');
       await running.untilCopied();
-      await stop();
+      await api?.close();
       const keysWhileDown = await storedKeys(site);
-      await rm(join(home, 'postgres'), { recursive: true });
-      await restoreHome({ store: backups, at }, home);
+      if (losesAll) await rm(join(site.folder, 'store'), { recursive: true, force: true, maxRetries: 5 });
+      await stop();
+      await rm(losesAll ? home : join(home, 'postgres'), { recursive: true });
+      await restoreHome({ store: backups, at, objectStore: storeTargetOf(parseConfig(env)) }, home);
       running = await start();
       const behind = await site.withLake(({ store }) => isBehind({ db: site.pool(), store }));
       return { isBehind: behind, keysWhileDown };

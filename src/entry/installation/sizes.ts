@@ -13,7 +13,7 @@ import { openBackupStore } from '../../recovery/recovery.ts';
 /** `isComplete` is false if the time ran out before everything was counted. */
 export type Size = { readonly bytes: number; readonly isComplete: boolean };
 
-/** The prefix of base backups and WAL, in whichever store has them. */
+/** The prefix of the backups, in whichever store has them. */
 const backupPrefix = 'backup/';
 
 export const measureDatabase = async (db: Db): Promise<Size> => {

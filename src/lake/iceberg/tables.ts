@@ -56,7 +56,7 @@ export const requireTransactions = ({ catalog }: Lake, work: string): void => {
   );
 };
 
-export const listTables = async (lake: Lake, namespace?: string): Promise<TableName[]> =>
+export const listTables = async (lake: Pick<Lake, 'catalog'>, namespace?: string): Promise<TableName[]> =>
   (await lake.catalog.list(namespace)).filter(isLakeTable);
 
 /** Loads a table, or returns null if it does not exist. With `tx`, it sees that transaction's own commits. */
@@ -362,5 +362,5 @@ export const rollbackTo = (
   });
 
 /** The files of a table's current snapshot. */
-export const tableFiles = (lake: Lake, table: Table): Promise<LiveFile[]> =>
+export const tableFiles = (lake: Pick<Lake, 'store'>, table: Table): Promise<LiveFile[]> =>
   liveFiles(lake.store, table.metadata, currentSnapshot(table.metadata), hasLiveFiles);

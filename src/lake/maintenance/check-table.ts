@@ -18,7 +18,7 @@ export type CheckOptions = { readonly footers?: boolean | undefined };
  * recorded size.
  */
 export const checkTable = async (
-  lake: Lake,
+  lake: Pick<Lake, 'store'>,
   table: Table,
   { footers }: CheckOptions = {},
 ): Promise<TableCheck> => {
@@ -51,7 +51,10 @@ export const checkTables = async (lake: Lake, options: CheckOptions = {}): Promi
     ),
   );
 
-const checkFooter = async ({ store }: Lake, { path, bytes, records }: LiveFile): Promise<void> => {
+const checkFooter = async (
+  { store }: Pick<Lake, 'store'>,
+  { path, bytes, records }: LiveFile,
+): Promise<void> => {
   const { parquetMetadataAsync } = await import('hyparquet');
   const slice = async (start: number, end = bytes): Promise<ArrayBuffer> =>
     new Uint8Array(await readLocation(store, path, { range: { start, end } })).buffer;

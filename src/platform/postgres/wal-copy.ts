@@ -7,6 +7,9 @@ import type { Db } from './pool.ts';
  */
 export const receiverName = 'lastro_wal';
 
+export const hasWalReceiver = async (db: Db): Promise<boolean> =>
+  (await db.query('SELECT FROM pg_replication_slots WHERE slot_name = $1', [receiverName])).rowCount === 1;
+
 /**
  * Whether all commits so far are in the backup store, waiting up to `timeoutMs` for the receiver. Also true
  * if WAL streaming is not set up. Call it before an irreversible step.

@@ -6,7 +6,7 @@ export const recoveryTopic = {
   settings: {
     BACKUP_STORE: {
       about:
-        'Object store for base backups and the WAL, preferably on another disk or in another region: `file:///folder` or `s3://bucket/prefix?region=us-east-1`. For another S3 server, add `endpoint=https://…`, and `profile=NAME` for its credentials in the AWS credentials file. Default: OBJECT_STORE.',
+        'Object store for the backups of the database and of a folder OBJECT_STORE, on another disk or in another region: `file:///folder` or `s3://bucket/prefix?region=us-east-1`. For another S3 server, add `endpoint=https://…`, and `profile=NAME` for its credentials in the AWS credentials file. Default: OBJECT_STORE.',
       schema: url('file', 's3').optional(),
     },
     BACKUP_KEEP_DAYS: {
@@ -25,8 +25,8 @@ export const recoveryTopic = {
     },
     BACKUP_SCHEDULE: {
       about:
-        'How often a base backup is taken: by `lastro backup` or, if its database role may, by a worker.',
-      schema: z.enum(['off', 'hourly', 'daily']).default('off'),
+        'How often a base backup is taken: by `lastro backup` or, if its database role may, by a worker. `external` tells `lastro doctor` that another tool makes the backups, such as Aurora or pgBackRest. Default: `daily` if BACKUP_STORE is set, otherwise `off`.',
+      schema: z.enum(['off', 'hourly', 'daily', 'external']).optional(),
     },
     DRILL_SCHEDULE: {
       about:

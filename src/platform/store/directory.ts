@@ -12,6 +12,7 @@ import {
   rename,
   rm,
   unlink,
+  utimes,
   writeFile,
 } from 'node:fs/promises';
 import { dirname, join, sep } from 'node:path';
@@ -26,6 +27,7 @@ import {
   ObjectExistsError,
   ObjectNotFoundError,
   type PutBody,
+  type PutOptions,
   type Store,
   type StoredObject,
   StoreFullError,
@@ -47,7 +49,7 @@ export const openDirectoryStore = async (folder: string): Promise<Store> => {
   const url = `file://${root === '/' ? '' : root}`;
   return {
     url,
-    put: (key, body, options) => put({ root, url }, checkKey(key), body, options?.ifNoneMatch ?? false),
+    put: (key, body, options) => put({ root, url }, checkKey(key), body, options),
     get: (key, options) => get({ root, url }, checkKey(key), options?.range, options?.signal),
     list: (prefix) => listDirectory(root, prefix),
     remove: async (key) => {
@@ -84,10 +86,16 @@ const checkInside = ({ root, url }: Root, key: string, real: string): void => {
   }
 };
 
-const put = async (at: Root, key: string, body: PutBody, ifNoneMatch: boolean): Promise<{ size: number }> => {
+const put = async (
+  at: Root,
+  key: string,
+  body: PutBody,
+  { ifNoneMatch, lastModified }: PutOptions = {},
+): Promise<{ size: number }> => {
   const temporary = join(at.root, temporaryFolder, `${temporaryPrefix}${process.pid}-${randomUUID()}`);
   try {
     await writeFile(temporary, body, { flag: 'wx', mode: 0o640, flush: true });
+    if (lastModified) await utimes(temporary, lastModified, lastModified);
     const { size } = await lstat(temporary);
     await makeFolders(at, key);
     const path = await locate(at, key);

@@ -1,4 +1,5 @@
 import { fileURLToPath } from 'node:url';
+import { linkedToBackup } from './backup-link.ts';
 import { openDirectoryStore } from './directory.ts';
 import { type LinkKeys, linkSigner } from './links.ts';
 import type { S3Options } from './s3.ts';
@@ -26,7 +27,8 @@ export const openStore = async (url: string, deps: StoreDeps = {}): Promise<Open
     const noLinks = async (): Promise<never> => {
       throw new Error(`links to ${store.url} need a link secret and the API's address; none were given`);
     };
-    return { store, signedUrl: links ? linkSigner(links) : noLinks, close: async () => {} };
+    const root = store.url.slice('file://'.length);
+    return { ...linkedToBackup(store, root), signedUrl: links ? linkSigner(links) : noLinks };
   }
   if (url.startsWith('s3://')) {
     if (!deps.s3) throw new Error(`opening ${url} needs a region; none was given`);

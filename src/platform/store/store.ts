@@ -16,6 +16,8 @@ export type StoredObject = {
 export type PutOptions = {
   /** Fails with ObjectExistsError if the key exists. Exactly one of several concurrent writers succeeds. */
   readonly ifNoneMatch?: boolean;
+  /** The time that a folder store lists for the object, as for a restored one. Default: now. */
+  readonly lastModified?: Date;
 };
 
 export type GetOptions = {
@@ -57,6 +59,8 @@ export type Store = {
   readonly list: (prefix: string) => AsyncIterable<StoredObject>;
   /** Deletes an object. Succeeds if it does not exist. */
   readonly remove: (key: string) => Promise<void>;
+  /** Waits until a running `lastro backup` has copied a folder store's changes. False if it has fallen behind or failed. */
+  readonly untilBackedUp?: () => Promise<boolean>;
 };
 
 export type SignOptions = {

@@ -1,3 +1,5 @@
+import { existsSync, realpathSync } from 'node:fs';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Command } from 'commander';
 import { type CliContext, withOpened, write, writeOutput } from '../../platform/cli/context.ts';
@@ -5,10 +7,12 @@ import { effect } from '../../platform/cli/effects.ts';
 import type { Config } from '../../platform/config.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { runOrigin } from '../../platform/jobs/runs.ts';
+import { headKey } from '../../platform/journal/state.ts';
 import { openLog } from '../../platform/log.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { configuredStoreUrl } from '../../platform/store/configured-store.ts';
 import type { Store } from '../../platform/store/store.ts';
+import { showBytes } from '../../shared/bytes.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { requireBackupRole, runBackup } from '../backup.ts';
 import { openBackupStore } from '../backup-store.ts';
@@ -30,12 +34,14 @@ type RemoveOptions = DeleteOptions & { system: string };
 /** Registers the `lastro backup` commands. */
 export const addBackupCommands = (program: Command, context: CliContext): void => {
   const backup = effect(program.command('backup'), 'operates')
-    .description("stream the database's write-ahead log (WAL) to the backup store until stopped")
+    .description(
+      "copy the database's write-ahead log (WAL) and a folder store's files to the backup store until stopped",
+    )
     .addHelpText(
       'after',
       `
-Orders are acknowledged once they are also in BACKUP_STORE. Run it as a service, if possible on another machine than the
-database. If it is down, orders are accepted without it after BACKUP_PATIENCE_SECONDS. With DATABASE_URL, give it the
+Orders are acknowledged once they are also in BACKUP_STORE. Run it as a service, on a machine that has the object store's
+folder. If it is down, orders are accepted without it after BACKUP_PATIENCE_SECONDS. With DATABASE_URL, give it the
 owner's role: it also runs the base backups and drills of BACKUP_SCHEDULE and DRILL_SCHEDULE.
 
 Examples:
@@ -46,7 +52,9 @@ Examples:
     )
     .action(() => streamToStore(context));
   effect(backup.command('base'), 'operates')
-    .description('take a base backup now, and delete those that BACKUP_KEEP_DAYS no longer needs')
+    .description(
+      "back up the database and a folder store's new files, and delete what BACKUP_KEEP_DAYS no longer needs",
+    )
     .option(...jsonOption)
     .action((options: Json) => takeBase(context, options));
   effect(backup.command('list'), 'reads', { readsBackups: true })
@@ -54,7 +62,7 @@ Examples:
     .option(...jsonOption)
     .action((options: Json) => list(context, options));
   effect(backup.command('verify'), 'reads', { readsBackups: true })
-    .description('read all base backups and WAL, and show the times that can be restored')
+    .description('read all base backups, WAL and files, and show the times that can be restored')
     .option(...systemOption)
     .option(...timelineOption)
     .option(...jsonOption)
@@ -83,14 +91,20 @@ const addDeletingCommands = (backup: Command, context: CliContext): void => {
     .action((options: RemoveOptions) => remove(context, options));
 };
 
-/** Backups hold only the database. A bucket has its own replication, but a folder is lost with its disk. */
-const noteFolderStore = ({ config, stderr }: CliContext): void => {
-  const url = configuredStoreUrl(config());
-  if (!url.startsWith('file:')) return;
+/** Returns the object store's folder if it exists here, and whether the backups are kept in it instead of copying it. */
+const localStore = (config: Config, backups: Store): { root: string; holdsBackups: boolean } | undefined => {
+  const url = configuredStoreUrl(config);
+  if (!url.startsWith('file:') || !existsSync(fileURLToPath(url))) return undefined;
 
-  stderr.write(
-    `lastro: the lake, archived orders and documents are not in the backups: copy ${fileURLToPath(url)} to another disk too\n`,
-  );
+  const root = realpathSync(fileURLToPath(url));
+  return { root, holdsBackups: backups.url === `file://${root}` };
+};
+
+const noteSharedFolder = ({ config, stderr }: CliContext, backups: Store): void => {
+  if (localStore(config(), backups)?.holdsBackups)
+    stderr.write(
+      "lastro: these backups are in the object store's own folder; to survive its loss, set BACKUP_STORE to another disk\n",
+    );
 };
 
 /**
@@ -125,14 +139,11 @@ const takeBase = async (context: CliContext, { json }: Json): Promise<void> => {
     const taken = await runBackup({ pool, store, config, signal }).catch((error: unknown) => {
       throw leaseLost.signal.reason ?? error;
     });
-    await writeOutput(
-      context,
-      json,
-      taken,
-      `${taken.id}: ${Math.round(taken.bytes / 1e6)} MB in ${store.url}`,
-    );
+    const { id, bytes, copied } = taken;
+    const files = copied ? ` and ${plainCount(copied.files, 'new file')} (${showBytes(copied.bytes)})` : '';
+    await writeOutput(context, json, taken, `${id}: ${Math.round(bytes / 1e6)} MB${files} in ${store.url}`);
+    noteSharedFolder(context, store);
   });
-  noteFolderStore(context);
 };
 
 const streamToStore = async (context: CliContext): Promise<void> => {
@@ -244,7 +255,13 @@ const verify = (
     const hasOwnBackups = backups.some(({ system }) => system === running);
     const system = target.system ?? (hasOwnBackups ? running : undefined);
 
-    const verdict = await verifyBackups({ ...target, system, store, running: server }, context.signal);
+    const local = localStore(config, store);
+    const isCurrent = running === undefined || system === running;
+    const needsFiles = isCurrent && local?.holdsBackups === false && existsSync(join(local.root, headKey));
+    const verdict = await verifyBackups(
+      { ...target, system, store, running: server, needsFiles },
+      context.signal,
+    );
     if (!verdict.intact) context.setExitCode(1);
 
     const isOfServer = verdict.system === running && [undefined, server?.timeline].includes(target.timeline);
@@ -266,7 +283,7 @@ const verify = (
       context.stderr.write(
         `warning: these are the backups of database ${verdict.system}. The running one, ${running}, has none in this store\n`,
       );
-    noteFolderStore(context);
+    noteSharedFolder(context, store);
   });
 
 /**
@@ -284,12 +301,14 @@ const verdictText = ({
   timelines,
   backups,
   segments,
+  files,
   restorable,
   problems,
 }: BackupVerdict): string =>
   [
     ...timelines.map(timelineText),
     `Read ${plainCount(backups, 'base backup')} and ${plainCount(segments, 'WAL segment')} of timeline ${timeline}.`,
+    ...(files === null ? [] : [`Read ${plainCount(files, 'file')} of the object store.`]),
     ...restorable.map(({ from, to }) => `Restorable from ${from.toISOString()} to ${to.toISOString()}.`),
     ...problems.map((problem) => `Problem: ${problem}`),
     intact ? 'The backups are intact.' : 'The backups are NOT intact.',

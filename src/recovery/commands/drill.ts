@@ -30,7 +30,7 @@ type DrillOptions = { at?: string; json?: boolean };
 export const addDrillCommand = (program: Command, context: CliContext, reconcile: Reconcile): void => {
   const command = effect(program.command('drill'), 'operates')
     .description(
-      'restore the database to the present and to an earlier time in a temporary folder, and read every table',
+      'restore the backups to the present and to an earlier time in an empty folder, and read every table',
     )
     .option('--at <time>', 'the earlier time (default: the start of the recovery window)')
     .option(...jsonOption)
@@ -105,10 +105,10 @@ const prepare = async (context: CliContext, options: DrillOptions, reconcile: Re
     folder: await workFolder(config.LASTRO_HOME),
     keepDays: config.BACKUP_KEEP_DAYS,
     keysOf: async (copy: Pool) => (await installationKeys(config, copy)).jwks,
-    reconcile: async (copy: Pool) =>
+    reconcile: async (copy: Pool, restoredStore: string | undefined) =>
       (
         await reconcile({
-          config: settingsOf(copy),
+          config: { ...settingsOf(copy), OBJECT_STORE: restoredStore ?? config.OBJECT_STORE },
           pool: copy,
           mode: 'drill',
           by: 'lastro',
@@ -156,9 +156,13 @@ const runDrill = async (context: CliContext, options: DrillOptions, reconcile: R
   const config = context.config();
   const deps = await prepare(context, options, reconcile);
   const drilled = await withOpened(openBackupStore(config), ({ store: backups }) =>
-    withOpened(openConfiguredStore(config), ({ store }) =>
-      drillAndRecord({ ...deps, backups: readOnlyStore(backups), store: readOnlyStore(store) }, context),
-    ),
+    withOpened(openConfiguredStore(config), ({ store }) => {
+      const restoresStore = store.url.startsWith('file:') && store.url !== backups.url;
+      return drillAndRecord(
+        { ...deps, restoresStore, backups: readOnlyStore(backups), store: readOnlyStore(store) },
+        context,
+      );
+    }),
   );
 
   const { recoverySeconds, lostSeconds, earlier } = drilled;

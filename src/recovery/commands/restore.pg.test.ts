@@ -47,6 +47,7 @@ describe('lastro restore --into', () => {
       timeline: 1,
       folder,
       missing: [],
+      objectStore: expect.objectContaining({ folder: join(root, 'unused', 'store') }),
       restoredTo: expect.stringMatching(/^\d{4}-.*Z$/),
     });
 

@@ -7,8 +7,9 @@ import { type CliContext, withOpened, writeOutput } from '../../platform/cli/con
 import { effect } from '../../platform/cli/effects.ts';
 import { localUser } from '../../platform/cli/local-user.ts';
 import { ExpectedError } from '../../platform/errors.ts';
-import { openBackupStore } from '../backup-store.ts';
+import { openBackupStore, storeTargetOf } from '../backup-store.ts';
 import type { Reconcile } from '../contract.ts';
+import { restoredStoreLines } from '../files/restore-files.ts';
 import { lastCommitOf, type RestoreRequest, restoreData, restoreHome } from '../restore.ts';
 import { findActiveTimeline } from '../wal/timelines.ts';
 import { jsonOption, parseTime, systemOption, timelineOption } from './options.ts';
@@ -26,7 +27,7 @@ type RestoreOptions = {
 export const addRestoreCommand = (program: Command, context: CliContext, reconcile: Reconcile): void => {
   effect(program.command('restore'), 'operates', { readsBackups: true })
     .description(
-      'restore the database into a LASTRO_HOME that has none, and reconcile it with the object store',
+      'restore the database and keys into a LASTRO_HOME that has no database, and the lost files of a folder store',
     )
     .option(
       '--at <time>',
@@ -34,11 +35,11 @@ export const addRestoreCommand = (program: Command, context: CliContext, reconci
     )
     .option(
       '--into <folder>',
-      'write only the data files into a new or empty folder, for an external PostgreSQL server',
+      "write the database's files into a new or empty folder, for an external PostgreSQL server",
     )
     .option(...systemOption)
     .option(...timelineOption)
-    .option('--incomplete', 'if the WAL is damaged or has a gap, restore what precedes it')
+    .option('--incomplete', 'if the backups lack WAL or files, restore the rest')
     .option(...jsonOption)
     .addHelpText(
       'after',
@@ -54,7 +55,7 @@ Examples:
     .action(async ({ at, into, json, ...options }: RestoreOptions) => {
       const config = context.config();
       const notice = (line: string): void => void context.stderr.write(`lastro: ${line}\n`);
-      const request = { ...options, at: parseTime(at), notice };
+      const request = { ...options, at: parseTime(at), objectStore: storeTargetOf(config), notice };
       if (into === undefined && config.DATABASE_URL !== undefined)
         throw new ExpectedError(
           'DATABASE_URL is set: pass --into FOLDER, and start your PostgreSQL server on it',
@@ -62,7 +63,7 @@ Examples:
       await withOpened(openBackupStore(config), ({ store }) =>
         into === undefined
           ? restoreEmbedded(context, { ...request, store }, { reconcile, json })
-          : restoreFiles(context, { ...request, store }, { folder: resolve(into), json }),
+          : restoreIntoFolder(context, { ...request, store }, { folder: resolve(into), json }),
       );
     });
 };
@@ -70,18 +71,19 @@ Examples:
 /** A base backup has these files only if the server keeps them in its data folder. */
 const configurationFiles = ['postgresql.conf', 'pg_hba.conf', 'pg_ident.conf'];
 
-const restoreFiles = async (
+const restoreIntoFolder = async (
   context: CliContext,
   request: RestoreRequest,
   { folder, json }: { folder: string; json: boolean | undefined },
 ): Promise<void> => {
   const { at } = request;
-  const { backup, timeline, walEndsAt } = await restoreData(request, folder);
+  const { backup, timeline, walEndsAt, objectStore } = await restoreData(request, folder);
   const missing = configurationFiles.filter((name) => !existsSync(join(folder, name)));
   const isReachable = at === undefined || at <= walEndsAt;
   const restoredTo = isReachable ? (at ?? walEndsAt) : null;
 
   const lines = [
+    ...restoredStoreLines(objectStore),
     restoredTo
       ? `The files are in ${folder}. They restore the database as of ${restoredTo.toISOString()}.`
       : `The files are in ${folder}, but PostgreSQL will not start on them: the last stored commit is from ${walEndsAt.toISOString()}, before --at. Empty the folder, and restore without --at.`,
@@ -99,7 +101,7 @@ const restoreFiles = async (
   await writeOutput(
     context,
     json,
-    { backup: backup.id, timeline, folder, restoredTo, missing },
+    { backup: backup.id, timeline, folder, restoredTo, missing, objectStore },
     lines.join('\n'),
   );
   if (!isReachable) context.setExitCode(1);
@@ -113,7 +115,7 @@ const restoreEmbedded = async (
   const config = context.config();
   const home = config.LASTRO_HOME;
   const started = performance.now();
-  const { backup, timeline } = await restoreHome(request, home);
+  const { backup, timeline, objectStore } = await restoreHome(request, home);
   const pool = await replay(context, request);
   const lastCommit = await lastCommitOf(pool, backup);
   request.notice?.('checking that the original database has stopped');
@@ -133,8 +135,12 @@ const restoreEmbedded = async (
   await writeOutput(
     context,
     json,
-    { backup: backup.id, timeline, lastCommit, home, seconds, reconciliation: result },
-    `The database is back in ${home}, as of ${lastCommit.toISOString()}, in ${seconds.toFixed(1)} s.\n${text}`,
+    { backup: backup.id, timeline, lastCommit, home, seconds, objectStore, reconciliation: result },
+    [
+      `The database is back in ${home}, as of ${lastCommit.toISOString()}, in ${seconds.toFixed(1)} s.`,
+      ...restoredStoreLines(objectStore),
+      text,
+    ].join('\n'),
   );
   if (!result.finished) context.setExitCode(1);
 };

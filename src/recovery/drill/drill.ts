@@ -1,5 +1,6 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { escapeIdentifier, type Pool } from 'pg';
 import { ExpectedError } from '../../platform/errors.ts';
 import type { LeasedRun } from '../../platform/jobs/runs.ts';
@@ -10,10 +11,11 @@ import { openPool } from '../../platform/postgres/pool.ts';
 import { isWalCopied } from '../../platform/postgres/wal-copy.ts';
 import { verifyAudit } from '../../platform/security/audit.ts';
 import type { PublicJwks } from '../../platform/security/signing-keys.ts';
+import { openDirectoryStore } from '../../platform/store/directory.ts';
 import type { Store } from '../../platform/store/store.ts';
 import type { BaseBackup } from '../base-backup.ts';
 import type { Reconciled } from '../contract.ts';
-import { lastCommitOf } from '../restore.ts';
+import { lastCommitOf, type RestoreRequest } from '../restore.ts';
 import { findChain, type RestoreTarget, segmentsAfter } from '../restore-plan.ts';
 import type { ServerIdentity } from '../server.ts';
 import { readWalState } from '../wal/supervisor.ts';
@@ -22,8 +24,10 @@ import type { StartCopy } from './copies.ts';
 export type DrillDeps = {
   readonly pool: Pool;
   readonly backups: Store;
-  /** The object store, which holds the signed checkpoints (seals) of the audit trail. */
+  /** The live object store, which is read if the backups are not meant to have a copy of it. */
   readonly store: Store;
+  /** Whether the object store is a folder that the backups must bring back. */
+  readonly restoresStore: boolean;
   /** The live server's identity and clock, read just before the drill's run record was committed. */
   readonly server: ServerIdentity;
   readonly startCopy: StartCopy;
@@ -36,22 +40,30 @@ export type DrillDeps = {
    * Reconciles a restored database copy without writing to the object store, and reads the lakehouse tables
    * in that copy's catalog.
    */
-  readonly reconcile: (copy: Pool) => Promise<Reconciled>;
+  readonly reconcile: (copy: Pool, restoredStore: string | undefined) => Promise<Reconciled>;
   readonly keepDays: number;
   /** The time of the second restore. Default: the start of the recovery window. */
   readonly at?: Date | undefined;
 };
 
 /**
- * Restores the database twice into a temporary folder, to the present and to an earlier time, and reads every
+ * Restores the database and a folder store into a temporary folder, to the present and to an earlier time, and reads every
  * database and lakehouse table of each copy. A copy has no WAL receiver and no workers, so it sends nothing
  * to backups, partners or clients. The live database and the stores are only read.
  * @throws ExpectedError if anything is missing or damaged
  */
 export const drill = async (deps: DrillDeps) => {
-  const { pool, store, run } = deps;
+  const storeFolder = join(deps.folder, 'drill-store');
+  await using opened = new AsyncDisposableStack();
+  opened.defer(() => rm(storeFolder, { recursive: true, force: true }));
+  const objectStore = deps.restoresStore
+    ? { url: pathToFileURL(storeFolder).href, keepDays: deps.keepDays }
+    : undefined;
+  const store = objectStore ? await openDirectoryStore(storeFolder) : deps.store;
+
+  const { pool, run } = deps;
   const { system, timeline, now } = deps.server;
-  const target = { system, timeline, store: deps.backups };
+  const target = { system, timeline, store: deps.backups, objectStore };
   // If the bank has its own synchronous standbys, commits do not wait for `lastro backup`, so the backup store may lag.
   // Wait for it to receive the latest WAL before restoring.
   if ((await readWalState(pool)).hasOwnStandbys) await isWalCopied(pool);
@@ -81,7 +93,7 @@ export const drill = async (deps: DrillDeps) => {
        * is missing.
        */
       lostSeconds,
-      ...(await readEverything(deps, copy, 'the present')),
+      ...(await readEverything(deps, { copy, objectStore }, 'the present')),
       auditRecords: audit.records,
     };
   });
@@ -91,14 +103,14 @@ export const drill = async (deps: DrillDeps) => {
   const earlier = await withCopy(deps, { ...target, at: earlierAt }, async (copy) => {
     await migrate(copy);
     await ensureEpoch(copy);
-    return readEverything(deps, copy, earlierAt.toISOString());
+    return readEverything(deps, { copy, objectStore }, earlierAt.toISOString());
   });
   return { ...present, earlier: { at: earlierAt, ...earlier } };
 };
 
 const withCopy = async <Result>(
   { folder, run, startCopy }: DrillDeps,
-  target: RestoreTarget,
+  target: RestoreRequest,
   work: (copy: Pool, seconds: () => number, backup: BaseBackup) => Promise<Result>,
 ): Promise<Result & { backup: string }> => {
   const home = join(folder, 'drill');
@@ -144,7 +156,11 @@ const windowStart = async (
 };
 
 /** Reads every row of the database, so that a damaged page fails its checksum, then the tables of the lake. */
-const readEverything = async ({ reconcile }: DrillDeps, copy: Pool, when: string) => {
+const readEverything = async (
+  { reconcile }: DrillDeps,
+  { copy, objectStore }: Pick<RestoreRequest, 'objectStore'> & { readonly copy: Pool },
+  when: string,
+) => {
   const { rows: tables } = await copy.query<{ schema: string; name: string }>(
     `SELECT schemaname AS schema, tablename AS name FROM pg_tables
      WHERE schemaname NOT IN ('pg_catalog', 'information_schema')`,
@@ -156,7 +172,7 @@ const readEverything = async ({ reconcile }: DrillDeps, copy: Pool, when: string
     );
     rows += counted.rows[0]?.n ?? 0;
   }
-  const lake = await reconcile(copy);
+  const lake = await reconcile(copy, objectStore?.url);
   if (lake.problems.length > 0)
     throw new ExpectedError(`a restore to ${when} would be incomplete: ${lake.problems.join('; ')}`, 1);
   return { tables: tables.length, rows, lakeTables: lake.tables.readable, lakeRows: lake.tables.rows };

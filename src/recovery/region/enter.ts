@@ -6,8 +6,9 @@ import type { Config } from '../../platform/config.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { findEmbeddedPostgres, startEmbeddedPostgres } from '../../platform/postgres/embedded.ts';
 import { openPool } from '../../platform/postgres/pool.ts';
+import { hasLink } from '../../platform/store/backup-link.ts';
 import { openSeparateStore } from '../../platform/store/configured-store.ts';
-import { openBackupStore } from '../backup-store.ts';
+import { openBackupStore, storeTargetOf } from '../backup-store.ts';
 import { findEarlierDatabase, hasEmbeddedDatabase } from '../first-start.ts';
 import { type Region, renewLease } from '../lease-store/records.ts';
 import { systemClock } from '../lease-store/timing.ts';
@@ -124,9 +125,15 @@ const restoreDatabase = async (
         `the database in ${home} is out of date, but other lastro processes use it: stop them first`,
         1,
       );
-    const aside = `${folder}.before-${new Date().toISOString().replaceAll(/[:.]/g, '-')}`;
-    await rename(folder, aside);
-    notice(`the previous database was moved to ${aside}`);
+    const suffix = `.before-${new Date().toISOString().replaceAll(/[:.]/g, '-')}`;
+    // An object store in the home is this region's alone, and as outdated as its database.
+    const ownStore = join(home, 'store');
+    if (config.OBJECT_STORE === undefined && hasLink(ownStore))
+      await rename(ownStore, `${ownStore}${suffix}`);
+    await rename(folder, `${folder}${suffix}`);
+    notice(`the previous database was moved to ${folder}${suffix}`);
   }
-  await withOpened(openBackupStore(config), ({ store }) => restoreHome({ store, notice }, home));
+  await withOpened(openBackupStore(config), ({ store }) =>
+    restoreHome({ store, objectStore: storeTargetOf(config), notice }, home),
+  );
 };

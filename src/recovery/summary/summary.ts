@@ -12,6 +12,7 @@ import { codeOf, messageOf } from '../../shared/errors.ts';
 import { openBackupStore } from '../backup-store.ts';
 import { listBaseBackups } from '../base-backup.ts';
 import { drillResultSchema, readLastDrill } from '../drill/results.ts';
+import { coveredPart, type Period, readCoverage } from '../files/coverage.ts';
 import { type BackupChain, findChain, unbrokenSegmentsAfter } from '../restore-plan.ts';
 import { identifyServer } from '../server.ts';
 import { systemsOf } from '../systems.ts';
@@ -55,20 +56,20 @@ const nothing: Listed = { newestBackup: null, restorable: null, gaps: [], otherS
 
 const listingSeconds = 15;
 
-const restorableOf = (chain: BackupChain): BackupSummary['restorable'] => {
-  const newest = chain.backups.at(-1)?.finishedAt;
-  if (newest === undefined) return null;
+const restorableOf = (chain: BackupChain): Period[] => {
+  const finishedAt = chain.backups.at(-1)?.finishedAt;
+  if (finishedAt === undefined) return [];
 
+  const newest = new Date(finishedAt);
   const oldest = chain.backups.find((backup) => !unbrokenSegmentsAfter(chain, backup).missing);
-  if (!oldest) return { from: newest, to: newest };
+  if (!oldest) return [{ from: newest, to: newest }];
 
   // Without streamed WAL after it, a base backup restores only to the time at which it ended.
   const walEnd = chain.wal.ends.get(chain.timeline);
   const isStreamed = walEnd && chain.backups.every(({ startLsn }) => walEnd.lsn >= parseLsn(startLsn));
-  if (!isStreamed) return { from: newest, to: newest };
+  if (!isStreamed) return [{ from: newest, to: newest }];
 
-  const to = new Date(Math.max(walEnd.writtenAt.getTime(), Date.parse(newest)));
-  return { from: oldest.finishedAt, to: to.toISOString() };
+  return [{ from: new Date(oldest.finishedAt), to: new Date(Math.max(+walEnd.writtenAt, +newest)) }];
 };
 
 /** Lists the backups of the running database or, without one, of the database that was backed up last. */
@@ -84,7 +85,12 @@ const listBackups = async (store: Store, db: Db | undefined, search: GapSearch):
 
   const chain = await findChain({ store, system }, running);
   const { id, finishedAt, bytes } = chain.backups.at(-1) ?? newest;
-  const restorable = restorableOf(chain);
+  const coverage = await readCoverage(
+    chain.archive,
+    all.filter((backup) => backup.system === system),
+  );
+  const [period] = restorableOf(chain).flatMap((each) => coveredPart(each, chain.backups, coverage));
+  const restorable = period ? { from: period.from.toISOString(), to: period.to.toISOString() } : null;
   const gaps = await findGaps(chain, search);
   return { store: store.url, newestBackup: { id, finishedAt, bytes }, restorable, gaps, otherSystems };
 };

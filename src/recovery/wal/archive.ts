@@ -70,10 +70,10 @@ export const removeParts = async (
   await mapSettled(old, 8, ({ key }) => archive.store.remove(key));
 };
 
-/** Removes the segments numbered below `first`, and returns their count. */
-export const removeSegmentsBefore = async (archive: WalArchive, first: bigint): Promise<number> => {
+/** Removes the segments that are numbered below `first` or are of an earlier timeline, and returns their count. */
+export const removeSegmentsBefore = async (archive: WalArchive, first: Segment): Promise<number> => {
   const { segments } = await listWal(archive);
-  const old = segments.filter(({ number }) => number < first);
+  const old = segments.filter(({ number, timeline }) => number < first.number || timeline < first.timeline);
   await mapSettled(old, 8, async (segment) => {
     await removeParts(archive, segment);
     await archive.store.remove(`${folderOf(archive)}${segmentName(segment, archive.segmentBytes)}`);
