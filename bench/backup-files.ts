@@ -1,6 +1,6 @@
 // npm run bench -- backup-files [--files 100000] [--runs 3]
 // Times the part of `lastro backup base` that copies and expires a folder store's files, beside `rsync -a --delete`: the
-// first copy, and the next night's, after 1% of the files were added and 1% deleted. Only Lastro flushes its copy to disk.
+// first copy, and the next night's, after 1% of the files were added and the oldest 1% deleted. Only Lastro flushes its copy to disk.
 import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { mkdirSync, writeFileSync } from 'node:fs';

@@ -12,25 +12,25 @@ x-process: &process
   stop_grace_period: 30s
   logging: &logging
     driver: local
+  # A later file overrides an earlier one.
   env_file:
+    - { path: defaults.env }
     - { path: lastro.env, format: raw }
     - { path: secrets.env, format: raw }
 
 x-settings: &settings
-  OBJECT_STORE: ${OBJECT_STORE:-file:///var/lib/lastro/store}
-  BACKUP_STORE: ${BACKUP_STORE:-file:///var/backups/lastro}
   MIGRATE_AT_START: "false"
 
-# This role cannot alter tables.
+# This role cannot alter tables. The database has no TLS, because only Compose's own network reaches it.
 x-desk: &desk
   <<: *settings
-  DATABASE_URL: postgres://lastro_desk:${DESK_PASSWORD:?set DESK_PASSWORD in .env}@postgres:5432/lastro
+  DATABASE_URL: postgres://lastro_desk:${DESK_PASSWORD:?set DESK_PASSWORD in .env}@postgres:5432/lastro?sslmode=disable
   LASTRO_CONFIG: /etc/lastro
 
 # Without LASTRO_CONFIG, so that a mistake in the folder stops no backup or restore. A setting can still name its files.
 x-owner: &owner
   <<: *settings
-  DATABASE_URL: postgres://lastro:${OWNER_PASSWORD:?set OWNER_PASSWORD in .env}@postgres:5432/lastro
+  DATABASE_URL: postgres://lastro:${OWNER_PASSWORD:?set OWNER_PASSWORD in .env}@postgres:5432/lastro?sslmode=disable
 
 # Every container has the same user, so commands record the host's.
 x-operator: &operator

@@ -112,6 +112,8 @@ export const calls: Readonly<Record<string, Needs>> = {
   DescribeTableCommand: { Orders: ['dynamodb:DescribeTable'] },
   DescribeTimeToLiveCommand: { Orders: ['dynamodb:DescribeTimeToLive'] },
   GetBucketLifecycleConfigurationCommand: { Store: ['s3:GetLifecycleConfiguration'] },
+  GetBucketReplicationCommand: { Store: ['s3:GetReplicationConfiguration'] },
+  GetBucketVersioningCommand: { Store: ['s3:GetBucketVersioning'] },
   GetDatabasesCommand: { Catalog: ['glue:GetDatabases'] },
   GetIPSetCommand: { Blocked: ['wafv2:GetIPSet'] },
   GetItemCommand: { Orders: ['dynamodb:GetItem'] },

@@ -67,6 +67,8 @@ export const environment = settingsOf({
   DATABASE_URL: `${databaseUrl(database.role)}&passwordfrom=aws-iam`,
   MIGRATE_AT_START: 'false',
   BACKUP_KEEP_DAYS: slot('backup_keep_days'),
+  // Aurora makes the backups.
+  BACKUP_SCHEDULE: 'external',
   AWS_REGION: slot('region'),
   OBJECT_STORE: `s3://${slot('store_bucket')}`,
   OBJECT_STORE_REPLICAS: `s3://${slot('replica_bucket')}?region=${slot('replica_region')}`,

@@ -291,9 +291,9 @@ variable "database_alarms" {
 }
 
 variable "manage_database_logs" {
-  description = "Whether the module creates each Aurora cluster's log group, with the data key and a retention of one year. Set it for a new installation. An existing one must first import the group that Aurora created."
+  description = "Whether the module creates each Aurora cluster's log group, with the data key and a retention of one year. If Aurora has already created the group, import it first."
   type        = bool
-  default     = false
+  default     = true
 }
 
 variable "msk_clusters" {

@@ -12,6 +12,7 @@ import { isReadOnlySession } from '../platform/postgres/read-only.ts';
 import { checkRightsToInstall, checkServer } from '../platform/postgres/requirements.ts';
 import { expireCopies } from '../platform/postgres/upgrade/copies.ts';
 import { upgradeDatabase } from '../platform/postgres/upgrade/upgrade.ts';
+import { type RetryPolicy, retry } from '../platform/retry.ts';
 import {
   hasEmbeddedDatabase,
   hasTables,
@@ -20,7 +21,7 @@ import {
   requireDatabaseOrFirstStart,
   superviseWal,
 } from '../recovery/recovery.ts';
-import { codeOf } from '../shared/errors.ts';
+import { codeOf, messageOf } from '../shared/errors.ts';
 import { databaseName, noInstallation } from './installation/existing.ts';
 
 export type CommandPostgres = {
@@ -33,6 +34,17 @@ export type CommandPostgres = {
 };
 
 const hourMs = 3_600_000;
+
+/** A busy machine, or a database that is waking up, can take longer to answer than the ten seconds of one attempt. */
+const slowStart = (notice: (line: string) => void): RetryPolicy => ({
+  attempts: 6,
+  isTransient: (error) =>
+    isDatabaseUnavailable(error) && /timeout|ETIMEDOUT|57P03/.test(`${codeOf(error)} ${messageOf(error)}`),
+  waitMs: () => {
+    notice('the database is slow to answer; trying again');
+    return 2_000;
+  },
+});
 
 /**
  * Opens the database: `DATABASE_URL`, or else the embedded PostgreSQL in LASTRO_HOME, which is started if
@@ -78,7 +90,8 @@ export const openCommandPostgres = async (
     await server.stop();
   };
   try {
-    if (config.DATABASE_URL) await checkServer(pool);
+    if (config.DATABASE_URL)
+      await retry(isService ? slowStart(notice) : { attempts: 1 }, () => checkServer(pool));
     if (!mayBeEmpty) await requireDatabaseOrFirstStart(config, () => hasTables(pool));
     if (mustExist && !prepare && !(await hasTables(pool))) throw noInstallation(config);
 

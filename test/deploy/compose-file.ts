@@ -17,7 +17,10 @@ export type Service = {
   healthcheck?: { test?: string[]; disable?: boolean };
 };
 
-type Declared = Omit<Service, 'volumes'> & { volumes?: (string | Mount)[]; env_file?: { path: string }[] };
+type Declared = Omit<Service, 'volumes'> & {
+  volumes?: (string | Mount)[];
+  env_file?: { path: string; format?: 'raw' }[];
+};
 
 type Variables = Record<string, string | undefined>;
 
@@ -51,7 +54,12 @@ export const readServices = (folder: string, env: Variables): Record<string, Ser
 
   return Object.fromEntries(
     Object.entries(declared).map(([name, { env_file: files = [], environment, volumes = [], ...rest }]) => {
-      const fromFiles = files.map(({ path }) => readEnvFile(resolve(folder, path)));
+      const fromFiles = files.map(({ path, format }) => {
+        const given = Object.entries(readEnvFile(resolve(folder, path)));
+        return Object.fromEntries(
+          given.map(([key, text]) => [key, format ? text : interpolate(text, variables)]),
+        );
+      });
       const mounts = volumes
         .map(parseMount)
         .map((mount) => ({ ...mount, source: resolve(folder, mount.source) }));

@@ -370,6 +370,10 @@ run "config_folder_with_wildcard" {
 run "leaves_an_existing_database_log_group_alone" {
   command = plan
 
+  variables {
+    manage_database_logs = false
+  }
+
   assert {
     condition     = length(aws_cloudwatch_log_group.database) == 0
     error_message = "An existing installation already has Aurora's log group, so creating it would fail the apply."
@@ -383,7 +387,6 @@ run "leaves_an_existing_database_log_group_alone" {
 
 run "database_logs_and_source_users" {
   variables {
-    manage_database_logs  = true
     source_database_users = [{ resource_id = "cluster-ABC123", user = "reader" }]
   }
 

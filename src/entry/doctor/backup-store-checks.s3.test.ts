@@ -1,5 +1,8 @@
+import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, expect, it, onTestFinished, vi } from 'vitest';
@@ -50,8 +53,8 @@ it('the backups can be on a second S3 server with its own credentials', async ()
   });
 });
 
-it('a folder that is not mounted gets a warning, and is not created', async () => {
-  expect(await check(`file://${home}/unmounted`)).toMatchObject({ status: 'warn' });
+it('a folder that is not mounted fails the check, and is not created', async () => {
+  expect(await check(`file://${home}/unmounted`)).toMatchObject({ status: 'fail' });
   expect(existsSync(join(home, 'unmounted'))).toBe(false);
 });
 
@@ -59,3 +62,29 @@ it('a missing file gets advice, but a bug does not', async () => {
   expect(await readFile(join(home, 'missing')).catch(adviceFor)).toContain('path exists');
   expect(await adviceFor(new TypeError('x is not a function'))).toBeUndefined();
 });
+
+it.each([
+  ['fail', 'Suspended', undefined],
+  ['warn', 'Enabled', undefined],
+  ['warn', 'Enabled', 'other/'],
+  ['ok', 'Enabled', 'desk/'],
+])(
+  'the check of a bucket is %s if its versioning is %s and it replicates %s',
+  async (status, versioning, prefix) => {
+    await using server = createServer(({ url = '' }, response) => {
+      const rule = `<Rule><Status>Enabled</Status><Filter><Prefix>${prefix}</Prefix></Filter></Rule>`;
+      if (url.includes('versioning'))
+        response.end(`<VersioningConfiguration><Status>${versioning}</Status></VersioningConfiguration>`);
+      else if (prefix) response.end(`<ReplicationConfiguration>${rule}</ReplicationConfiguration>`);
+      else response.writeHead(404).end('<Error><Code>ReplicationConfigurationNotFoundError</Code></Error>');
+    });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    const AWS_ENDPOINT_URL = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+    const config = parseConfig({ LASTRO_HOME: home, OBJECT_STORE: 's3://lake/desk', AWS_ENDPOINT_URL });
+
+    expect(await backupStoreChecks(config)['bucket']?.()).toMatchObject({
+      status,
+      found: expect.stringContaining('versioning'),
+    });
+  },
+);

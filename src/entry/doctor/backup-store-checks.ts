@@ -1,13 +1,20 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { openOnce } from '../../platform/concurrency.ts';
 import type { Config } from '../../platform/config.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
+import { usesSandbox } from '../../platform/real-systems.ts';
+import { configuredStoreUrl } from '../../platform/store/configured-store.ts';
 import {
   type BackupSummary,
   backupLines,
+  backupPace,
   drillLine,
   findServerPrograms,
+  hasTables,
   identifyServer,
   ifReachable,
+  maxBackupAgeDays,
   otherSystemText,
   readBackupRole,
   readBackupSummary,
@@ -16,6 +23,7 @@ import {
   readWalState,
 } from '../../recovery/recovery.ts';
 import { messageOf } from '../../shared/errors.ts';
+import { checkBucket } from './bucket-check.ts';
 import { type Checks, type Finding, fail, ok, warn } from './finding.ts';
 import { checkStoredData, checkWriter } from './stored-data.ts';
 
@@ -24,6 +32,57 @@ const guide = 'See docs/operations/recovery.md.';
 /** Returns the store to which `lastro backup` is streaming now, if it is. */
 const streamedStore = async (db: Db): Promise<string | null> =>
   (await readWalState(db)).connected ? (await readServiceState(db)).store : null;
+
+const ownDataSql = `SELECT WHERE EXISTS (SELECT FROM mandatos)
+  OR EXISTS (SELECT FROM runs WHERE kind IN ('load', 'consolidate', 'migrate', 'archive'))`;
+
+/** Whether there is something to lose. A trial that has only the sandbox's data has not. */
+const needsBackups = async (config: Config): Promise<boolean> => {
+  if (config.BACKUP_STORE !== undefined) {
+    return true;
+  }
+
+  const isDemo = existsSync(join(config.LASTRO_HOME, 'sandbox-demo'));
+  const hasData = async (db: Db): Promise<boolean> =>
+    (await hasTables(db)) &&
+    (!usesSandbox(config) || (!isDemo && (await db.query(ownDataSql)).rowCount === 1));
+  return (await ifReachable(config, hasData)) ?? false;
+};
+
+const hourMs = 3_600_000;
+
+/** While `lastro backup` streams, it stores something at least once a minute. */
+const maxStreamedLagMs = 10 * 60_000;
+
+/** Returns what to do if the backups would not bring back a recent state of the installation. */
+const findLack = (
+  config: Config,
+  summary: BackupSummary,
+  streamed: string | null | undefined,
+): string | undefined => {
+  const { store, newestBackup, restorable } = summary;
+  const ageOf = (time: string | undefined): number =>
+    Date.now() - (time === undefined ? 0 : Date.parse(time));
+
+  if (!newestBackup && streamed && streamed !== store) {
+    return `\`lastro backup\` writes to ${streamed}: correct BACKUP_STORE.`;
+  }
+  if (!newestBackup) {
+    return 'Set BACKUP_STORE to another disk, check that it is mounted, and run `lastro backup base`. If another tool makes the backups, set BACKUP_SCHEDULE=external.';
+  }
+
+  const objectStore = configuredStoreUrl(config);
+  if (objectStore.startsWith('file:') && (config.BACKUP_STORE ?? objectStore) === objectStore) {
+    return "The backups are in the object store's own folder, and would be lost with it: set BACKUP_STORE to another disk.";
+  }
+  if (ageOf(newestBackup.finishedAt) > (maxBackupAgeDays(config) * 24 + 12) * hourMs) {
+    return 'The newest base backup is too old: run `lastro backup base`, and keep a worker or `lastro backup` running.';
+  }
+  if (!restorable || (streamed === store && ageOf(restorable.to) > maxStreamedLagMs)) {
+    return "The object store's latest files are not in the backups: see the log of `lastro backup`, and run `lastro backup verify`.";
+  }
+  return undefined;
+};
 
 const checkStore = async (config: Config, summary: BackupSummary): Promise<Finding> => {
   const { store, problem, newestBackup, otherSystems } = summary;
@@ -41,25 +100,20 @@ const checkStore = async (config: Config, summary: BackupSummary): Promise<Findi
     return fail(found, `Check BACKUP_STORE, that its bucket or folder exists, and the credentials. ${guide}`);
   }
 
-  if (!newestBackup) {
-    if (streamed && streamed !== store)
-      return warn(found, `\`lastro backup\` writes to ${streamed}: correct BACKUP_STORE.`);
-    const isExpected = config.BACKUP_STORE !== undefined || otherSystems.length > 0;
-    return isExpected
-      ? warn(
-          found,
-          `If you expected backups here, check BACKUP_STORE, including its prefix. Otherwise, \`lastro backup\` takes the first one when it starts. ${guide}`,
-        )
-      : ok(found);
+  if (config.BACKUP_SCHEDULE === 'external' && !streamed) {
+    return ok('another tool makes the backups (BACKUP_SCHEDULE=external)');
   }
 
-  // `lastro backup` takes a base backup when the newest is BACKUP_KEEP_DAYS old. Allow it one more day.
-  const ageDays = (Date.now() - Date.parse(newestBackup.finishedAt)) / 86_400_000;
-  if (ageDays > config.BACKUP_KEEP_DAYS + 1)
+  const lack = findLack(config, summary, streamed);
+  if (lack && streamed === store && !newestBackup) {
     return warn(
       found,
-      `The newest backup is older than BACKUP_KEEP_DAYS: run \`lastro backup base\`. ${guide}`,
+      '`lastro backup` is taking the first one. Run `lastro doctor` again when it has finished.',
     );
+  }
+  if (lack) {
+    return (await needsBackups(config)) ? fail(found, `${lack} ${guide}`) : ok(found);
+  }
 
   const advice = otherSystems.map(otherSystemText);
   if (summary.gaps.length > 0) {
@@ -78,7 +132,7 @@ const checkDrill = async (db: Db): Promise<Finding> => {
 
 /** Checks that some process can run the scheduled base backups and restore drills of an external PostgreSQL server. */
 const checkSchedules = async (config: Config, db: Db): Promise<Finding> => {
-  const { BACKUP_SCHEDULE: backups, DRILL_SCHEDULE: drills } = config;
+  const [backups, drills] = [backupPace(config), config.DRILL_SCHEDULE];
   const found = `base backups ${backups}, drills ${drills}`;
 
   const needsService = drills !== 'off' || !(await readBackupRole(db)).mayBackUp;
@@ -104,9 +158,11 @@ export const backupStoreChecks = (config: Config): Checks => {
       (await ifReachable(config, (db) => readBackupSummary(config, db))) ??
       readBackupSummary(config, undefined),
   );
-  const isScheduled = config.BACKUP_SCHEDULE !== 'off' || config.DRILL_SCHEDULE !== 'off';
+  const isScheduled = backupPace(config) !== 'off' || config.DRILL_SCHEDULE !== 'off';
+  const bucket = config.OBJECT_STORE?.startsWith('s3:') ? config.OBJECT_STORE : undefined;
 
   return {
+    ...(bucket && { bucket: () => checkBucket(config, bucket) }),
     'backup store': async () => checkStore(config, await summary()),
     drill: () => checkStoredData(config, checkDrill),
     ...(isScheduled &&

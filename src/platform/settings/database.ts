@@ -16,13 +16,36 @@ const withOneHost = (text: string): string => {
   return `${start}${first}${rest}${rest.includes('?') ? '&' : '?'}fallback_hosts=${encodeURIComponent(others)}`;
 };
 
+/** Whether a host is this machine: a socket's folder, or a loopback address. */
+const isLocal = (host: string): boolean => /^(|(\/|%2f).*|localhost|127(\.\d+){3}|\[?::1\]?)$/i.test(host);
+
+/** Requires a verified certificate from a server on another machine, unless the URL or `PGSSLMODE` chooses otherwise. */
+const withVerifiedTls = (text: string): string => {
+  const { hostname, searchParams: query } = new URL(text);
+  const fallbacks = query.get('fallback_hosts')?.split(',') ?? [];
+  const hosts = [
+    query.get('host') ?? (hostname || process.env['PGHOST'] || ''),
+    ...fallbacks.map((host) => host.replace(/:\d+$/, '')),
+  ];
+
+  const isChosen = query.has('sslmode') || query.has('ssl') || Boolean(process.env['PGSSLMODE']);
+  return isChosen || hosts.every(isLocal)
+    ? text
+    : `${text}${text.includes('?') ? '&' : '?'}sslmode=verify-full`;
+};
+
 export const databaseTopic = {
   title: 'Database',
   settings: {
     DATABASE_URL: {
       about:
-        'PostgreSQL 16 or later, to use instead of the embedded server. Of several comma-separated hosts, the one that accepts writes is used. `?sslmode=verify-full&sslrootcert=FILE` names its certificate authorities; `passwordfrom=` names a source from which the password is read for each connection. See `docs/reference/connections.md`.',
-      schema: z.string().transform(withOneHost).pipe(url('postgres', 'postgresql')).optional(),
+        'PostgreSQL 16 or later, to use instead of the embedded server. Of several comma-separated hosts, the one that accepts writes is used. A server on another machine must have a trusted certificate, unless `sslmode` says otherwise. `?sslrootcert=FILE` names its certificate authorities; `passwordfrom=` names a source from which the password is read for each connection. See `docs/reference/connections.md`.',
+      schema: z
+        .string()
+        .transform(withOneHost)
+        .pipe(url('postgres', 'postgresql'))
+        .transform(withVerifiedTls)
+        .optional(),
       secret: true,
     },
     DATABASE_POOL: {

@@ -23,11 +23,11 @@ export const packKey = (backup: FileBackup, pack: string): string => `${packsFol
 
 const newPack = (): string => newId('pck', new Date());
 
-/** Divides small files into groups of at most about one pack's size. */
+/** Divides small files into groups of about one pack's size. Files of the same age tend to expire together. */
 const groupsOf = <File extends StoreFile>(files: readonly File[]): File[][] => {
   const groups: File[][] = [];
   let bytes = packBytes;
-  for (const file of files) {
+  for (const file of files.toSorted((one, next) => one.modified - next.modified)) {
     if (bytes >= packBytes) {
       groups.push([]);
       bytes = 0;

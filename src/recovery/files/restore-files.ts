@@ -97,9 +97,9 @@ export const restoreFiles = async (
 
   const root = fileURLToPath(url);
   await mkdir(root, { recursive: true });
+  const index = await readIndex(backup);
   const survivors = openScanner({ root, skipped: ['backup/'] }, () => {});
   await survivors.scan();
-  const index = await readIndex(backup);
   const isLost = survivors.files.size === 0 || (index.files.has(headKey) && !survivors.files.has(headKey));
 
   const refuse = (problem: string, remedy: string): void => {

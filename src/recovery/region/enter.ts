@@ -1,21 +1,26 @@
 import { rename, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
+import type { Pool } from 'pg';
 import { withOpened } from '../../platform/cli/context.ts';
+import { unlessAborted } from '../../platform/concurrency.ts';
 import type { Config } from '../../platform/config.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { findEmbeddedPostgres, startEmbeddedPostgres } from '../../platform/postgres/embedded.ts';
 import { openPool } from '../../platform/postgres/pool.ts';
 import { hasLink } from '../../platform/store/backup-link.ts';
 import { openSeparateStore } from '../../platform/store/configured-store.ts';
+import { messageOf } from '../../shared/errors.ts';
 import { openBackupStore, storeTargetOf } from '../backup-store.ts';
 import { findEarlierDatabase, hasEmbeddedDatabase } from '../first-start.ts';
 import { type Region, renewLease } from '../lease-store/records.ts';
 import { systemClock } from '../lease-store/timing.ts';
 import { restoreHome } from '../restore.ts';
+import { identifyServer } from '../server.ts';
 import { openDatabaseFence } from './database-fence.ts';
 import { recordHomeRegion } from './home-region.ts';
 import { acquireRegionLease, type RegionLeaseOptions } from './lease.ts';
+import { findUnreplayedCommit } from './unreplayed-wal.ts';
 
 export type OpenedRegion = Region & { readonly close: () => Promise<void> };
 
@@ -76,7 +81,10 @@ export const enterRegion = async (
     clock: systemClock,
     onLost: onLost ?? exit,
     ...(pool
-      ? { database: openDatabaseFence(pool, region.name, options.notice) }
+      ? {
+          database: openDatabaseFence(pool, region.name, options.notice),
+          findLostCommit: openLossCheck(config, pool, options.notice),
+        }
       : { refuseEmptyLease: () => refuseWithoutDatabase(config) }),
   });
   opened.defer(lease.close);
@@ -92,6 +100,34 @@ export const enterRegion = async (
       handOver = task;
     },
     close: () => kept.disposeAsync(),
+  };
+};
+
+/** How long a takeover waits for the backup store, which may have been lost with the other region. */
+const lossCheckMs = 30_000;
+
+/** Compares a promoted database with the backups once, since each comparison downloads WAL. */
+const openLossCheck = (
+  config: Config,
+  pool: Pool,
+  notice: (line: string) => void,
+): (() => Promise<Date | undefined>) => {
+  let last: { server: string; lostAt: Date | undefined } | undefined;
+
+  return async () => {
+    const { system, timeline } = await identifyServer(pool);
+    const server = `${system}/${timeline}`;
+    if (last?.server !== server) {
+      const lostAt = await unlessAborted(
+        findUnreplayedCommit(config, pool),
+        AbortSignal.timeout(lossCheckMs),
+      ).catch(
+        (error: unknown) =>
+          void notice(`the database could not be compared with the backups: ${messageOf(error)}`),
+      );
+      last = { server, lostAt };
+    }
+    return last.lostAt;
   };
 };
 

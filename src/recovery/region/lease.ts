@@ -18,6 +18,8 @@ export type RegionLeaseOptions = RenewalOptions & {
    * undefined to allow it.
    */
   readonly refuseEmptyLease?: () => Promise<string | undefined>;
+  /** Returns the time of the last commit in the backups, if this region's external database lacks it. */
+  readonly findLostCommit?: () => Promise<Date | undefined>;
   /** Called on every poll in standby, with the time since this process last saw an active region renew the lease. */
   readonly onStandby?: ((leaseAgeMs: number) => void) | undefined;
 };
@@ -106,6 +108,8 @@ const tryLease = async (
   }
   const refusal = isOwn ? undefined : await refuseTakeover(name, last?.holder, claim, options);
   if (refusal !== undefined) return { wait: refusal };
+  if (options.findLostCommit && !isOwn && clock.now() - startedAt > ttlMs / 2)
+    return { wait: 'comparing its database with the backups was slow, so it reads the lease again' };
 
   // Until `lastro backup` has caught up, the region's new orders have no second copy.
   const next = isOwn ? last.holder : { region: name, data: last?.holder.data ?? name, alone: true };
@@ -140,7 +144,7 @@ const refuseTakeover = async (
   name: string,
   holder: Holder | undefined,
   claim: DatabaseClaim | undefined,
-  { ttlMs, database, refuseEmptyLease }: RegionLeaseOptions,
+  { ttlMs, database, refuseEmptyLease, findLostCommit }: RegionLeaseOptions,
 ): Promise<string | undefined> => {
   if (claim && claim.region !== name && claim.ageMs <= ttlMs)
     return `${claim.region} is still working on the database`;
@@ -152,7 +156,12 @@ const refuseTakeover = async (
   // that is the holder; in a former primary that was never demoted, it is not.
   if (claim && claim.region !== holder.region)
     return `${holder.region} is not responding, and this database has not replicated its orders. ${advice}`;
-  return undefined;
+
+  const lostAt = await findLostCommit?.();
+  return (
+    lostAt &&
+    `the backups have commits until ${lostAt.toISOString()}, which this database lacks. Recover them with \`lastro restore --into\`, or accept their loss with \`lastro region give-up\``
+  );
 };
 
 /** The active region's processes must be able to restart and scale out during an outage of the lease store. */

@@ -43,8 +43,7 @@ module "lastro" {
   command_secret_settings = ["MIGRATE_SOURCE"]
   settings                = { ARCHIVE_SCHEDULE = "weekly", LASTRO_STREAMS = "cards=kinesis://sa-east-1/cards", MAIL_FROM = "desk@bank.example" }
 
-  manage_database_logs = true
-  database_alarms      = true
+  database_alarms = true
 
   area_event_buses = { CRD01 = "arn:aws:events:sa-east-1:444455556666:event-bus/credit" }
 }

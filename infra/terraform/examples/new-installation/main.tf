@@ -23,8 +23,7 @@ module "lastro" {
   secret_settings = ["PARTNERS_TOKEN", "SMTP_URL"]
   settings        = { ALERT_ACTIONS = "redrive,retry,block", MAIL_FROM = "desk@bank.example" }
 
-  manage_database_logs = true
-  database_alarms      = true
+  database_alarms = true
 
   source_buckets = { create = true }
 

@@ -44,8 +44,7 @@ module "lastro" {
   settings            = local.settings
   alert_emails        = local.alert_emails
 
-  manage_database_logs = true
-  database_alarms      = true
+  database_alarms = true
 }
 
 module "standby" {
@@ -72,6 +71,5 @@ module "standby" {
   settings            = local.settings
   alert_emails        = local.alert_emails
 
-  manage_database_logs = true
-  database_alarms      = true
+  database_alarms = true
 }
