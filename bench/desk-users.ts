@@ -11,7 +11,7 @@ import type { Desk } from './orders/desk.ts';
 type Client = <Result>(path: string, body?: object) => Promise<Result>;
 
 export const clientOf = async (desk: Desk, area: string, scope: string): Promise<Client> => {
-  const { token } = await mintToken({ issuer: desk.issuer, area, scope });
+  const { token } = await mintToken({ issuer: desk.issuer, home: desk.home, area, scope });
   const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' };
 
   return async <Result>(path: string, body?: object): Promise<Result> => {

@@ -1,6 +1,7 @@
 import { parseArgs } from 'node:util';
 import { articles, paperFile } from '../portal/test/sample-papers.ts';
 import { parseConfig } from '../src/platform/config.ts';
+import { readSandboxSecret } from '../src/platform/sandbox.ts';
 import { openChromium } from '../test/services/servers/chromium.ts';
 import { machine, quantile } from './machine.ts';
 import { openDesk } from './orders/desk.ts';
@@ -31,6 +32,7 @@ try {
   const look = { locale: 'pt-BR', viewport: { width: 1_440, height: 900 } };
   const form = `${desk.url}/portal/empresas/nova`;
   const entry = await browser.newPage(look);
+  await entry.goto(`${desk.issuer}/enter?secret=${await readSandboxSecret(desk.home)}`);
   await entry.goto(form);
   await entry.getByRole('button', { name: 'Entrar com a conta do banco' }).click();
   await entry.getByRole('button', { name: /Ana Moreira/ }).click();

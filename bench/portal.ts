@@ -1,5 +1,6 @@
 import { parseArgs } from 'node:util';
 import type { Page } from 'playwright-core';
+import { readSandboxSecret } from '../src/platform/sandbox.ts';
 import { openChromium } from '../test/services/servers/chromium.ts';
 import { machine, quantile } from './machine.ts';
 import { openDesk } from './orders/desk.ts';
@@ -63,6 +64,7 @@ try {
   const list = `${desk.url}/portal/ordens`;
   const first = await browser.newContext(look);
   const entry = await first.newPage();
+  await entry.goto(`${desk.issuer}/enter?secret=${await readSandboxSecret(desk.home)}`);
   await entry.goto(list);
   await entry.getByRole('button', { name: 'Entrar com a conta do banco' }).click();
   await entry.getByRole('button', { name: /Clara Nogueira/ }).click();

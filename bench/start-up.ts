@@ -13,11 +13,11 @@ import { checkout, type Measured, measure, median } from './processes.ts';
 const { values } = parseArgs({ options: { runs: { type: 'string', default: '15' } } });
 
 await using scratch = await mkdtempDisposable(join(tmpdir(), 'lastro-bench-'));
-const sandbox = await startSandbox({ home: scratch.path, port: 0 });
 
 // The compile cache needs the LASTRO_HOME folder.
 const home = join(scratch.path, 'home');
 for (const folder of [home, join(checkout, 'portal/dist')]) mkdirSync(folder, { recursive: true });
+const sandbox = await startSandbox({ home, port: 0 });
 execFileSync(process.execPath, ['scripts/build-package.ts'], { cwd: checkout, stdio: 'inherit' });
 
 /** The first run fills the compile cache, and is not counted. */

@@ -16,6 +16,7 @@ import { type Fault, type FaultInput, faultKinds, sandboxTargets } from './fault
 import { registerOrders } from './orders-cli.ts';
 import { registerPostgres } from './postgres-cli.ts';
 import { sandboxAddress } from './sandbox-address.ts';
+import { secretFor } from './secret.ts';
 import { registerSqlServer } from './sqlserver/sqlserver-cli.ts';
 
 const caseExamples = `
@@ -45,12 +46,11 @@ const callSandbox = async (
   body?: unknown,
 ): Promise<unknown> => {
   const url = `${sandboxAddress(context)}${path}`;
+  const secret = await secretFor(url, context.config().LASTRO_HOME);
   const response = await fetch(url, {
     method,
-    ...(body !== undefined && {
-      body: JSON.stringify(body),
-      headers: { 'content-type': 'application/json' },
-    }),
+    headers: { authorization: `Bearer ${secret}`, 'content-type': 'application/json' },
+    body: JSON.stringify(body),
   }).catch(() => {
     throw new ExpectedError(`cannot reach the sandbox at ${url}: start one with "npx lastro up"`, 1);
   });

@@ -31,15 +31,15 @@ export const staffScopes = [
   'admin',
 ];
 
-export type SandboxClient = { id: string; secret: string; areas: string[]; scopes: string[] };
+export type SandboxClient = { id: string; areas: string[]; scopes: string[] };
 
 /**
  * Returns the OAuth clients of one bank department (area). Departments stored by `lastro mandates apply` get
  * these clients too, although `sandboxClients` does not list them.
  */
 export const clientsOfArea = (area: string): SandboxClient[] => [
-  { id: `area-${area}`, secret: `sandbox-area-${area}`, areas: [area], scopes: areaScopes },
-  { id: `staff-${area}`, secret: `sandbox-staff-${area}`, areas: [area], scopes: staffScopes },
+  { id: `area-${area}`, areas: [area], scopes: areaScopes },
+  { id: `staff-${area}`, areas: [area], scopes: staffScopes },
 ];
 
 export const areaClient = (id: string): SandboxClient | undefined =>
@@ -49,9 +49,9 @@ export const areaClient = (id: string): SandboxClient | undefined =>
 
 /**
  * Two OAuth clients per bank department (area), for its applications and for its staff, plus one for
- * bank-wide staff. The secrets are public, because the sandbox listens only on loopback.
+ * bank-wide staff. The sandbox's secret is the password of each.
  */
 export const sandboxClients: readonly SandboxClient[] = [
   ...areas.flatMap(({ area_id }) => clientsOfArea(area_id)),
-  { id: 'staff-bank', secret: 'sandbox-staff-bank', areas: ['*'], scopes: staffScopes },
+  { id: 'staff-bank', areas: ['*'], scopes: staffScopes },
 ];

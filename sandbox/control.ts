@@ -6,6 +6,7 @@ import type { Directory } from './directory.ts';
 import { type Faults, faultSchema } from './faults.ts';
 import { type HttpResponse, json, parseJson } from './http-response.ts';
 import type { MailSink } from './mail.ts';
+import { isSecret } from './secret.ts';
 import type { SentNotifications } from './sent-notifications.ts';
 import type { Webhooks } from './webhooks.ts';
 
@@ -17,6 +18,7 @@ export type ControlDeps = {
   sent: SentNotifications;
   webhooks: Webhooks;
   mail: MailSink;
+  secret: string;
 };
 
 type Asked = {
@@ -101,11 +103,23 @@ const routes: readonly (readonly [method: string, path: RegExp, answer: Answer])
   ['DELETE', /^\/sandbox\/webhooks\/([^/]+)$/, doing(({ webhooks }, name) => webhooks.clear(name))],
 ];
 
+/** Anybody may read the made-up companies and cases, and send a webhook. */
+const openRoutes = /^(GET \/sandbox\/(cases|companies)(\/|$)|POST \/sandbox\/webhooks\/)/;
+
+const isAllowed = ({ secret }: ControlDeps, { method, path, headers }: Asked): boolean =>
+  openRoutes.test(`${method} ${path}`) ||
+  isSecret(/^Bearer (.+)$/i.exec(String(headers['authorization']))?.[1], secret);
+
+const refusal = json(401, {
+  error: 'send the header "Authorization: Bearer SECRET", with the file sandbox-secret in LASTRO_HOME',
+});
+
 /** The sandbox's control API, which tests and demos use. */
 export const handleControl = (deps: ControlDeps, asked: Asked): HttpResponse => {
   for (const [method, path, answer] of routes) {
     const match = method === asked.method ? path.exec(asked.path) : null;
-    if (match) return answer(deps, asked, decodeURIComponent(match[1] ?? ''));
+    if (match)
+      return isAllowed(deps, asked) ? answer(deps, asked, decodeURIComponent(match[1] ?? '')) : refusal;
   }
   return json(404, { error: 'no such path; see docs/start/sandbox.md' });
 };

@@ -25,5 +25,3 @@ export const finalClientId = (documents: readonly string[]): string =>
   `client-${createHash('sha256').update(documents.join(',')).digest('hex').slice(0, 16)}`;
 
 export const isFinalClientId = (id: string): boolean => /^client-[0-9a-f]{16}$/.test(id);
-
-export const finalClientSecret = (id: string): string => `sandbox-${id}`;

@@ -11,10 +11,10 @@ import {
   finalClientDocuments,
   finalClientId,
   finalClientScopes,
-  finalClientSecret,
   isFinalClientId,
 } from './final-client.ts';
 import {
+  handleEntrance,
   handleSignIn,
   memoryAdapter,
   portalClient,
@@ -64,7 +64,7 @@ const loadSecrets = async (home: string): Promise<Secrets> => {
   return secrets;
 };
 
-const oidcClient = ({ id, secret, scopes }: Omit<SandboxClient, 'areas'>) => ({
+const oidcClient = ({ id, scopes }: Omit<SandboxClient, 'areas'>, secret: string) => ({
   client_id: id,
   client_secret: secret,
   grant_types: ['client_credentials'],
@@ -77,19 +77,17 @@ const oidcClient = ({ id, secret, scopes }: Omit<SandboxClient, 'areas'>) => ({
  * Resolves an OAuth client that is not preregistered: that of a customer, whose id is derived from its CPFs
  * or CNPJs, or that of a bank department (area).
  */
-const findClient = (id: string) => {
-  const client = isFinalClientId(id)
-    ? { id, secret: finalClientSecret(id), scopes: finalClientScopes }
-    : areaClient(id);
-  return client && (oidcClient(client) as AdapterPayload);
+const findClient = (id: string, secret: string) => {
+  const client = isFinalClientId(id) ? { id, scopes: finalClientScopes } : areaClient(id);
+  return client && (oidcClient(client, secret) as AdapterPayload);
 };
 
-const configuration = (url: string, secrets: Secrets): Configuration => ({
+const configuration = (url: string, secrets: Secrets, secret: string): Configuration => ({
   ...signInConfiguration(url, resource),
-  adapter: memoryAdapter((model, id) => (model === 'Client' ? findClient(id) : undefined)),
+  adapter: memoryAdapter((model, id) => (model === 'Client' ? findClient(id, secret) : undefined)),
   jwks: { keys: secrets.keys },
   cookies: { keys: secrets.cookieKeys },
-  clients: [portalClient, ...sandboxClients.map(oidcClient)].map(
+  clients: [portalClient, ...sandboxClients.map((client) => oidcClient(client, secret))].map(
     (client) => ({ ...client }) as ClientMetadata,
   ),
   scopes: ['openid', ...staffScopes],
@@ -125,7 +123,7 @@ const configuration = (url: string, secrets: Secrets): Configuration => ({
     const idtyp = clientId.startsWith('staff-') && oidc.body?.system === undefined ? 'user' : 'app';
     return isFinalClientId(clientId)
       ? { areas: [], clients: documentsOf(clientId, oidc.body) }
-      : { areas: areaClient(clientId)?.areas ?? [], idtyp };
+      : { areas: areaClient(clientId)?.areas ?? [], idtyp, scopes_filtered: true };
   },
   ttl: {
     ClientCredentials: tokenSeconds,
@@ -157,16 +155,18 @@ export type Issuer = {
  * Opens a local OpenID provider under `/oidc`, with discovery, keys, client credentials and interactive
  * sign-in.
  */
-export const openIssuer = async (baseUrl: string, home: string): Promise<Issuer> => {
+export const openIssuer = async (baseUrl: string, home: string, secret: string): Promise<Issuer> => {
   const url = `${baseUrl}/oidc`;
-  const provider = new Provider(url, configuration(url, await loadSecrets(home)));
+  const provider = new Provider(url, configuration(url, await loadSecrets(home), secret));
   const callback = provider.callback();
   return {
     url,
     handle: (request, response) => {
       // Mimic a framework's mounting: the provider derives its base path from `originalUrl` and `url`.
       const original = request.url ?? '/';
-      if (original.startsWith('/oidc/interaction/')) return void handleSignIn(provider, request, response);
+      if (/^\/oidc\/enter(\?|$)/.test(original)) return handleEntrance(secret, request, response);
+      if (original.startsWith('/oidc/interaction/'))
+        return void handleSignIn({ provider, secret }, request, response);
       Object.assign(request, { originalUrl: original, url: original.slice('/oidc'.length) || '/' });
       void callback(request, response);
     },

@@ -33,7 +33,7 @@ const callSandbox = async (
 ) => {
   const response = await fetch(`${sandbox.url}${path}`, {
     method,
-    headers,
+    headers: { ...sandbox.headers, ...headers },
     ...(body !== undefined && { body: typeof body === 'string' ? body : JSON.stringify(body) }),
   });
   const text = await response.text();
@@ -89,7 +89,7 @@ describe('sandbox token issuer', () => {
   it("denies staff scopes to the OAuth client of a bank department's applications", async () => {
     const response = await fetch(`${sandbox.issuer}/token`, {
       method: 'POST',
-      headers: { authorization: `Basic ${btoa('area-CRD01:sandbox-area-CRD01')}` },
+      headers: { authorization: `Basic ${btoa(`area-CRD01:${sandbox.secret}`)}` },
       body: new URLSearchParams({ grant_type: 'client_credentials', scope: 'orders:read admin' }),
     });
     expect(response.status).toBe(400);
@@ -103,7 +103,12 @@ describe('sandbox token issuer', () => {
     );
     await expect(mint('CRD01', 'orders:burn')).rejects.toThrow('unknown scope orders:burn');
     await expect(mint('CRD01', ' ')).rejects.toThrow('at least one scope');
-    const nobody = mintToken({ issuer: 'http://127.0.0.1:1/oidc', area: 'CRD01', scope: 'orders:read' });
+    const nobody = mintToken({
+      issuer: 'http://127.0.0.1:1/oidc',
+      home,
+      area: 'CRD01',
+      scope: 'orders:read',
+    });
     await expect(nobody).rejects.toBeInstanceOf(ExpectedError);
     await expect(nobody).rejects.toThrow('npx lastro up');
   });

@@ -10,15 +10,16 @@ import { json, readBody, sendResponse } from './http-response.ts';
 import { type Issuer, openIssuer } from './issuer.ts';
 import { type MailSink, startMailSink } from './mail.ts';
 import { handlePartners } from './partner-services.ts';
+import { loadSecret, ownSecrets } from './secret.ts';
 import { createSentNotifications, type SentNotification } from './sent-notifications.ts';
 import { createWebhooks } from './webhooks.ts';
 
 export type SandboxOptions = {
   /** The port to listen on. 0 picks a free port. */
   port: number;
-  /** The host to listen on. It must be loopback, because the sandbox issues tokens to anyone. */
+  /** The host to listen on. It must be loopback, because the sandbox has no TLS. */
   host?: string;
-  /** The folder for the issuer's keys. */
+  /** The folder for the sandbox's secret and the issuer's keys. */
   home: string;
   /** The same seed gives the same companies. */
   seed?: number;
@@ -37,6 +38,11 @@ export type Sandbox = {
   readonly issuer: string;
   /** The mail sink's URL, for `SMTP_URL`. */
   readonly smtp: string;
+  readonly secret: string;
+  /** The headers that the `/sandbox` HTTP API requires. */
+  readonly headers: Record<string, string>;
+  /** The address that lets a browser sign in from then on. */
+  readonly entrance: string;
   /** Direct access to the controls of the `/sandbox` HTTP API, for tests in this process. */
   readonly faults: Faults;
   readonly changes: Changes;
@@ -77,11 +83,11 @@ const control = async (deps: ControlDeps, request: IncomingMessage, response: Se
 export const startSandbox = async (options: SandboxOptions): Promise<Sandbox> => {
   const { host = '127.0.0.1', seed = 20_261_122, companies = 1_000 } = options;
   if (!loopback.has(host)) {
-    throw new Error(
-      `the sandbox must listen on a loopback address, because it issues tokens to anyone; found ${host}`,
-    );
+    throw new Error(`the sandbox must listen on a loopback address, because it has no TLS; found ${host}`);
   }
+  const secret = await loadSecret(options.home);
   const deps = {
+    secret,
     directory: openDirectory(seed, companies),
     faults: createFaults(),
     changes: createChanges(),
@@ -112,7 +118,9 @@ export const startSandbox = async (options: SandboxOptions): Promise<Sandbox> =>
     throw error;
   });
   const url = `http://${host === '::1' ? '[::1]' : host}:${port}`;
+  ownSecrets.set(url, secret);
   const close = async (): Promise<void> => {
+    ownSecrets.delete(url);
     await deps.mail.close();
     await new Promise<void>((resolve) => {
       server.close(() => resolve());
@@ -120,7 +128,7 @@ export const startSandbox = async (options: SandboxOptions): Promise<Sandbox> =>
     });
   };
   try {
-    issuer = await openIssuer(url, options.home);
+    issuer = await openIssuer(url, options.home, secret);
   } catch (error) {
     await close();
     throw error;
@@ -130,6 +138,9 @@ export const startSandbox = async (options: SandboxOptions): Promise<Sandbox> =>
     url,
     issuer: issuer.url,
     smtp: deps.mail.url,
+    secret,
+    headers: { authorization: `Bearer ${secret}` },
+    entrance: `${issuer.url}/enter?secret=${secret}`,
     mail: deps.mail,
     faults: deps.faults,
     changes: deps.changes,

@@ -24,7 +24,8 @@ const verifier = randomBytes(32).toString('base64url');
 
 /** Returns a minimal browser that stores cookies by path and does not follow redirects automatically. */
 const browser = () => {
-  const jar = new Map<string, { value: string; path: string }>();
+  const secret = { value: sandbox.secret, path: '/oidc' };
+  const jar = new Map([[`lastro-sandbox-${new URL(sandbox.url).port}`, secret]]);
   return async (address: string, form?: Record<string, string>) => {
     const url = new URL(address, sandbox.issuer);
     const cookies = [...jar].filter(([, { path }]) => url.pathname.startsWith(path));

@@ -7,8 +7,9 @@ import Provider, {
 } from 'oidc-provider';
 import { clerkId, type DemoPerson, demoPeople, demoPerson } from './demo-people.ts';
 import { readBody, sendResponse } from './http-response.ts';
+import { hasSecretCookie, isSecret, secretCookie } from './secret.ts';
 
-/** The portal's OAuth client id. The client is public, because the sandbox cannot keep secrets. */
+/** The portal's OAuth client id. The client is public, and a sign-in needs the sandbox's secret in a cookie. */
 export const portalClientId = 'portal';
 
 export const portalScopes = [...new Set(demoPeople.flatMap(({ scopes }) => scopes))];
@@ -149,12 +150,43 @@ export const signOutPage = (form: string): string =>
 
 const html = (body: string) => ({ status: 200, type: 'text/html; charset=utf-8', body });
 
+const withoutSecret = {
+  ...html(
+    page(
+      'Entrar no Lastro',
+      `<p>Abra o link do portal que o Lastro mostrou ao iniciar. Ele traz o segredo desta instalação.</p>
+<p>Para vê-lo de novo, rode <code>npx lastro status</code> na pasta da instalação.</p>`,
+    ),
+  ),
+  status: 403,
+};
+
+/** Handles `/enter?secret=…&to=…`, which gives a browser the secret as a cookie and sends it on to the portal. */
+export const handleEntrance = (secret: string, request: IncomingMessage, response: ServerResponse): void => {
+  const query = new URL(request.url ?? '/', 'http://sandbox').searchParams;
+  if (!isSecret(query.get('secret'), secret)) {
+    sendResponse(response, withoutSecret);
+    return;
+  }
+
+  const to = URL.parse(query.get('to') ?? '');
+  const headers = { 'set-cookie': secretCookie(request, secret), 'cache-control': 'no-store' };
+  sendResponse(
+    response,
+    to && isLoopbackOrigin(to.origin)
+      ? { status: 303, body: '', headers: { ...headers, location: to.href } }
+      : { ...html(page('Entrar no Lastro', '<p>Este navegador já pode entrar no portal.</p>')), headers },
+  );
+};
+
 /** Handles `/interaction/…`, where a person chooses who to sign in as. */
 export const handleSignIn = async (
-  provider: Provider,
+  { provider, secret }: { readonly provider: Provider; readonly secret: string },
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> => {
+  if (!hasSecretCookie(request, secret)) return sendResponse(response, withoutSecret);
+
   try {
     await provider.interactionDetails(request, response);
     if (request.method !== 'POST') return sendResponse(response, html(choices));

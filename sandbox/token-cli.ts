@@ -69,6 +69,7 @@ export const register: RegisterCommands = (program, context) => {
         );
       }
       const minted = await mintToken({
+        home: context.config().LASTRO_HOME,
         issuer: issuer ?? `${sandboxAddress(context)}/oidc`,
         ...(client === undefined
           ? { area: area ?? 'CRD01', isStored: await isStoredArea(context, area) }

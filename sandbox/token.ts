@@ -5,8 +5,8 @@ import {
   finalClientDocuments,
   finalClientId,
   finalClientScopes,
-  finalClientSecret,
 } from './final-client.ts';
+import { secretFor } from './secret.ts';
 
 /**
  * Returns the bank department's least privileged OAuth client that has all the scopes: its application client
@@ -40,7 +40,7 @@ const finalClient = (text: string, scopes: readonly string[]) => {
       `a client of the bank cannot have the scope ${unknown.join(', ')}; the allowed scopes are ${finalClientScopes.join(', ')}`,
     );
   const id = finalClientId(documents);
-  return { id, secret: finalClientSecret(id), extra: { [documentsParameter]: documents.join(',') } };
+  return { id, extra: { [documentsParameter]: documents.join(',') } };
 };
 
 export type MintedToken = { token: string; expiresIn: number; scope: string; client: string };
@@ -53,6 +53,8 @@ export type MintedToken = { token: string; expiresIn: number; scope: string; cli
 export const mintToken = async (
   input: {
     issuer: string;
+    /** The sandbox's home, which has its secret. Not needed for a sandbox in this process. */
+    home?: string;
     scope: string;
     /** Requests an application token, even for scopes that would otherwise yield a user token. */
     system?: boolean;
@@ -64,10 +66,11 @@ export const mintToken = async (
     'client' in input
       ? finalClient(input.client, scopes)
       : { ...clientFor(input.area, scopes, input.isStored), extra: {} };
+  const secret = await secretFor(input.issuer, input.home);
   const response = await fetch(`${input.issuer}/token`, {
     method: 'POST',
     headers: {
-      authorization: `Basic ${Buffer.from(`${client.id}:${client.secret}`).toString('base64')}`,
+      authorization: `Basic ${Buffer.from(`${client.id}:${secret}`).toString('base64')}`,
       'content-type': 'application/x-www-form-urlencoded',
     },
     body: new URLSearchParams({
@@ -89,6 +92,12 @@ export const mintToken = async (
     scope?: string;
     error_description?: string;
   };
+  if (response.status === 401) {
+    throw new ExpectedError(
+      `the sandbox at ${input.issuer} belongs to another home than ${input.home}: set LASTRO_HOME to its home`,
+      1,
+    );
+  }
   if (!response.ok || answer.access_token === undefined) {
     throw new ExpectedError(
       `the issuer at ${input.issuer} refused the token request (status ` +

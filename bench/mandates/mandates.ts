@@ -151,7 +151,12 @@ const open = async (name: string, cnpjOf: Bench['cnpjOf'], env = {}): Promise<Be
     }),
   );
   const http = closing.adopt(new HttpPool(desk.url, { connections: concurrency }), (pool) => pool.close());
-  const { token } = await mintToken({ issuer: desk.issuer, area: 'CRD01', scope: 'orders:write' });
+  const { token } = await mintToken({
+    issuer: desk.issuer,
+    home: desk.home,
+    area: 'CRD01',
+    scope: 'orders:write',
+  });
   return { ...desk, http, token, cnpjOf, postgresPid: await postmasterPid(desk.db) };
 };
 
@@ -180,7 +185,12 @@ if ((await countOf(stored, "mandatos WHERE tipo = 'companies'")) < companies) {
 }
 
 if (Number(values.requests) > 0) {
-  const { token } = await mintToken({ issuer: stored.issuer, area: 'CRD01', scope: 'mandates:read' });
+  const { token } = await mintToken({
+    issuer: stored.issuer,
+    home: stored.home,
+    area: 'CRD01',
+    scope: 'mandates:read',
+  });
   for (const [name, askedOf] of Object.entries(pages))
     report(name, await measurePage({ ...stored, token }, askedOf));
 }

@@ -55,6 +55,7 @@ const open = async () => {
   });
   const { token } = await mintToken({
     issuer: desk.issuer,
+    home: desk.home,
     area: 'CRD01',
     scope: 'mandates:read mandates:write',
   });

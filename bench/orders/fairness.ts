@@ -32,7 +32,9 @@ if (values.help) {
 const promised = { get: 200, order: 2_000, stop: 25_000 };
 
 await using closing = new AsyncDisposableStack();
-const { url, issuer, db, api } = closing.use(await openDesk({ env: { WEBHOOK_ALLOW_PRIVATE: 'true' } }));
+const { url, issuer, home, db, api } = closing.use(
+  await openDesk({ env: { WEBHOOK_ALLOW_PRIVATE: 'true' } }),
+);
 const silent = createServer(() => {}).listen(0, '127.0.0.1');
 closing.defer(async () => {
   silent.closeAllConnections();
@@ -41,7 +43,7 @@ closing.defer(async () => {
 
 const tokenOf = async (area: string): Promise<string> => {
   const scope = 'orders:read orders:write quorum:decide';
-  return (await mintToken({ issuer, area, scope })).token;
+  return (await mintToken({ issuer, home, area, scope })).token;
 };
 
 type Call = (
@@ -64,6 +66,7 @@ const clientOf =
 const greedyToken = await tokenOf('CRD01');
 const { token: staffToken } = await mintToken({
   issuer,
+  home,
   area: 'CRD01',
   scope: 'mandates:read mandates:write',
 });

@@ -40,6 +40,7 @@ const apply = async ({ home, settings }: Desk, mandates: object): Promise<void> 
 const clientOf = async (desk: Desk, area: string) => {
   const { token } = await mintToken({
     issuer: desk.issuer,
+    home: desk.home,
     area,
     isStored: true,
     scope: 'orders:read orders:write',

@@ -59,7 +59,12 @@ for (const size of values.sizes.split(',').map(Number)) {
   const [file, out] = [join(desk.home, 'verdicts.jsonl'), join(desk.home, 'rows.jsonl')];
   await writeFile(file, lines.map(lineText));
 
-  const { token } = await mintToken({ issuer: desk.issuer, area: 'CRD01', scope: 'orders:write' });
+  const { token } = await mintToken({
+    issuer: desk.issuer,
+    home: desk.home,
+    area: 'CRD01',
+    scope: 'orders:write',
+  });
   const env = { LASTRO_HOME: desk.home, LASTRO_URL: desk.url, LASTRO_TOKEN: token };
   const command = [
     'src/entry/lastro.ts',

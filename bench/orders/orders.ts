@@ -286,6 +286,7 @@ const measurePlacing = async (): Promise<Record<string, unknown>> => {
   );
   const { token } = await mintToken({
     issuer: opened.issuer,
+    home: opened.home,
     area: 'CRD01',
     scope: 'orders:write orders:read',
   });

@@ -43,6 +43,7 @@ export const openClient = async (
 
   const { token } = await mintToken({
     issuer: desk.issuer,
+    home: desk.home,
     area: 'CRD01',
     scope: 'orders:write orders:read',
   });

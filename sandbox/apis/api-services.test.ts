@@ -207,11 +207,17 @@ describe('fault injection in the public APIs', () => {
 
   it('the sandbox lets a caller override a value of a simulated public API over HTTP, and restores the original when overrides are cleared', async () => {
     const post = (body: unknown): Promise<Response> =>
-      fetch(`${sandbox.url}/sandbox/changes`, { method: 'POST', body: JSON.stringify(body) });
+      fetch(`${sandbox.url}/sandbox/changes`, {
+        method: 'POST',
+        headers: sandbox.headers,
+        body: JSON.stringify(body),
+      });
     expect((await post({ api: 'sgs', key: '11/2020-01-02', value: '1.5' })).status).toBe(201);
     expect((await get(path)).text).toContain('"1.5"');
     expect((await post({ api: 'sgs', key: 'nothing', value: '1.5' })).status).toBe(422);
-    expect((await fetch(`${sandbox.url}/sandbox/changes`, { method: 'DELETE' })).status).toBe(204);
+    expect(
+      (await fetch(`${sandbox.url}/sandbox/changes`, { method: 'DELETE', headers: sandbox.headers })).status,
+    ).toBe(204);
     expect((await get(path)).text).toContain('"0.017089"');
   });
 });

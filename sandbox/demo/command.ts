@@ -34,9 +34,12 @@ export const registerDemo = (sandbox: Command, context: CliContext): void => {
             `${name} is set: the demo adds synthetic orders, and runs only with the sandbox of "lastro up"`,
           );
       const api = `http://127.0.0.1:${config.LASTRO_PORT}`;
-      const [{ steps }, { signIn }] = await Promise.all([import('./steps.ts'), import('./session.ts')]);
+      const [{ steps }, { linkOf, signIn }] = await Promise.all([
+        import('./steps.ts'),
+        import('./session.ts'),
+      ]);
       // Check that the API accepts the sandbox's users before writing anything.
-      await (await signIn(api, 'ana.operadora'))('GET', '/v1/areas');
+      await (await signIn({ api, context }, 'ana.operadora'))('GET', '/v1/areas');
 
       const db = await context.postgres();
       const examples = await copyExamples(join(config.LASTRO_HOME, 'sandbox-demo'));
@@ -47,7 +50,7 @@ export const registerDemo = (sandbox: Command, context: CliContext): void => {
         await write(context.stderr, `lastro: filling ${part}\n`);
         made.push({ part, made: await steps[part](demo) });
       }
-      const portal = `${api}/portal/`;
+      const portal = await linkOf(demo);
       const lines = made.map((one) => `${one.part.padEnd(10)} ${one.made ?? 'already there'}`);
       await writeOutput(context, json, { portal, parts: made }, [...lines, '', `Open ${portal}`].join('\n'));
     });

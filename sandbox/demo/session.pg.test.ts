@@ -13,7 +13,7 @@ it('signs in again if the issuer was too slow for the API, as on a very busy mac
       : realFetch(url, init),
   );
 
-  const ana = await signIn(desk.url, 'ana.operadora');
+  const ana = await signIn({ api: desk.url, context: { config: () => desk.parts.config } }, 'ana.operadora');
 
   expect(await ana('GET', '/v1/orders')).toMatchObject({ items: [] });
   expect(exchanges).toBe(2);

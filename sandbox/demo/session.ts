@@ -1,5 +1,8 @@
+import type { CliContext } from '../../src/platform/cli/context.ts';
 import { ExpectedError } from '../../src/platform/errors.ts';
 import { type RetryPolicy, retry } from '../../src/platform/retry.ts';
+import { portalLink, sandboxOrigin } from '../../src/platform/sandbox.ts';
+import { secretFor } from '../secret.ts';
 
 /** Calls the API as a signed-in person. @throws ExpectedError for an error response */
 export type Session = <Body>(method: string, path: string, body?: object) => Promise<Body>;
@@ -13,8 +16,16 @@ const signInRetries: RetryPolicy = {
   waitMs: (attempt) => 500 * attempt,
 };
 
+type Desk = { readonly api: string; readonly context: Pick<CliContext, 'config'> };
+
+/** Returns the link that opens the portal of a desk that runs with the sandbox. */
+export const linkOf = async ({ api, context }: Desk): Promise<string> =>
+  portalLink(api, await secretFor(sandboxOrigin(context.config()), context.config().LASTRO_HOME));
+
 /** Signs a demo person in at the portal, as a browser would. */
-export const signIn = async (api: string, person: string): Promise<Session> => {
+export const signIn = async (desk: Desk, person: string): Promise<Session> => {
+  const { api } = desk;
+  const link = await linkOf(desk);
   const cookies = new Map<string, string>();
   const send = async (url: string, { headers, ...init }: RequestInit = {}): Promise<Response> => {
     const cookie = [...cookies].map(([name, value]) => `${name}=${value}`).join('; ');
@@ -50,6 +61,7 @@ export const signIn = async (api: string, person: string): Promise<Session> => {
 
   await retry(signInRetries, async () => {
     cookies.clear();
+    await follow(link);
     const choicePage = await follow(`${api}/session/start`);
     await follow(choicePage, { method: 'POST', body: new URLSearchParams({ person }) });
   });

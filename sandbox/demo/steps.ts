@@ -43,8 +43,8 @@ const orders: Step = async (demo) => {
   if (await exists(demo, 'SELECT FROM envelopes WHERE contrato_id = $1', lastContract)) return null;
   await lastro(demo, ['dashboard', 'apply', join(demo.examples, 'dashboards/ordens.yaml')]);
   // Signing in stores each user's display name, which the order history pages show.
-  const ana = await signIn(demo.api, 'ana.operadora');
-  await signIn(demo.api, 'bruno.revisor');
+  const ana = await signIn(demo, 'ana.operadora');
+  await signIn(demo, 'bruno.revisor');
   const hasPast = await exists(demo, `SELECT FROM envelopes WHERE contrato_id LIKE 'CCB-20__-41__'`);
   const past = hasPast ? 0 : await pastOrders(demo);
   const callbackUrl = `${sandboxAddress(demo.context)}/sandbox/webhooks/demo`;
@@ -52,9 +52,9 @@ const orders: Step = async (demo) => {
 };
 
 const reports: Step = async (demo) => {
-  const davi = await signIn(demo.api, 'davi.cliente');
+  const davi = await signIn(demo, 'davi.cliente');
   if ((await davi<{ items: unknown[] }>('GET', '/v1/reports')).items.length > 0) return null;
-  return `${await requestReports(await signIn(demo.api, 'ana.operadora'), davi)} reports requested`;
+  return `${await requestReports(await signIn(demo, 'ana.operadora'), davi)} reports requested`;
 };
 
 const companies: Step = async (demo) => {
@@ -100,7 +100,7 @@ export const monitorCreditModel = (demo: Demo): Promise<string> =>
   withCreditExample(demo, 'model monitor giro_pj --as-of 2026-06-01');
 
 const models: Step = async (demo) => {
-  const clara = await signIn(demo.api, 'clara.supervisora');
+  const clara = await signIn(demo, 'clara.supervisora');
   const { items } = await clara<{ items: { model: string; champion: number | null }[] }>('GET', '/v1/models');
   if (items.some(({ model, champion }) => model === 'giro_pj' && champion !== null)) return null;
 
@@ -138,7 +138,7 @@ export const migrateConsorcio = async (demo: Demo): Promise<string> => {
 };
 
 const migration: Step = async (demo) => {
-  const renata = await signIn(demo.api, 'renata.plantao');
+  const renata = await signIn(demo, 'renata.plantao');
   const { migrations } = await renata<{ migrations: { id: string; certifiedAt: string | null }[] }>(
     'GET',
     '/v1/migrations',

@@ -50,7 +50,7 @@ const byName = (one: Named, other: Named): number => (one.name ?? '').localeComp
 
 const signOrder: System['run'] = async (demo) => {
   await steps.companies(demo);
-  const clara = await signIn(demo.api, 'clara.supervisora');
+  const clara = await signIn(demo, 'clara.supervisora');
   const amountCents = 12_500_000;
   const { orderKey } = await clara<OrderView>('POST', '/v1/orders', {
     areaId: 'JUR01',
@@ -180,7 +180,7 @@ const applicants = {
 /** Opens the credit dashboard as an analyst of its area, and returns the panel on returns as one line. */
 const showDashboard = async (demo: Demo): Promise<string> => {
   const id = await applyCreditDashboard(demo);
-  const tiago = await signIn(demo.api, 'tiago.analista');
+  const tiago = await signIn(demo, 'tiago.analista');
   const { panels, queries } = await tiago<Dashboard>('GET', `/v1/dashboards/${id}`);
 
   const { sql, parameters, timeZone } = queries.at(-1) ?? {};
@@ -197,7 +197,7 @@ const decideCredit: System['run'] = async (demo) => {
     .filter((line) => line.includes('out of sample'))
     .map((line) => `Scorecard trained on five APIs' data; ${line.trim()}`);
 
-  const clara = await signIn(demo.api, 'clara.supervisora');
+  const clara = await signIn(demo, 'clara.supervisora');
   for (const [index, [who, variables]] of Object.entries(applicants).entries()) {
     const { decision, score, reasons } = await clara<CreditDecision>('POST', '/v1/models/giro_pj/decisions', {
       applicationId: `demo-${index + 1}`,

@@ -4,6 +4,7 @@ import { openProgressLine } from '../../src/platform/cli/progress-line.ts';
 import { startInstallation } from './installation.ts';
 import { choosePorts } from './ports.ts';
 import type { Demo } from './run-command.ts';
+import { linkOf } from './session.ts';
 import { monitorCreditModel, steps } from './steps.ts';
 import { type System, systems } from './systems.ts';
 
@@ -81,7 +82,7 @@ export const runTour = async (context: CliContext, { serve, json }: TourOptions)
   }
   if (serve) await withProgress(context, 'Filling the portal', fillPortal(demo));
 
-  const [seconds, portal] = [elapsedSeconds(), serve ? `${demo.api}/portal/` : null];
+  const [seconds, portal] = [elapsedSeconds(), serve ? await linkOf(demo) : null];
   const next = serve
     ? `Open ${portal} and sign in as Clara Nogueira, or as Iara Campos for pipelines, the lake and the credit dashboard.\nCtrl-C stops the demo and deletes its data.`
     : 'To explore the results in the portal: npx lastro demo --serve';

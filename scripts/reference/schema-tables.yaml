@@ -128,6 +128,7 @@ pipelines:
 platform:
   chaves_idempotencia: Stored responses, by idempotency key.
   direitos_retirados: Rights that were withdrawn before their tokens expire.
+  area_webhooks: The areas' webhooks, as the delivering worker has them.
   emails: Outgoing e-mail.
   entregas: Deliveries of messages to callbacks and queues.
   entregas_area: Deliveries of messages to areas' webhooks.

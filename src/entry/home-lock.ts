@@ -2,6 +2,7 @@ import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import pg from 'pg';
+import { portalLink, readSandboxSecret } from '../platform/sandbox.ts';
 
 /** The record that a running `lastro up` writes to `<home>/up.json`. */
 export type UpRecord = {
@@ -10,8 +11,14 @@ export type UpRecord = {
   readonly process: string;
   readonly api: string;
   readonly sandbox: string | null;
+  /** Whether people sign in at the sandbox, so that the portal's link carries its secret. */
+  readonly signsInAtSandbox?: boolean;
   readonly startedAt: string;
 };
+
+/** Returns the portal link of a running `lastro up`. */
+export const portalLinkOf = async (home: string, { api, signsInAtSandbox }: UpRecord): Promise<string> =>
+  portalLink(api, signsInAtSandbox ? await readSandboxSecret(home) : undefined);
 
 const recordFile = (home: string): string => join(home, 'up.json');
 

@@ -1,4 +1,5 @@
 import type { Config } from '../platform/config.ts';
+import { findHome } from '../platform/home-dir.ts';
 import { hasOwnPartners } from '../platform/real-systems.ts';
 import type { Addresses } from './up.ts';
 
@@ -20,9 +21,10 @@ export const sampleRequest = async (sandbox: string, config: Config): Promise<un
 const quoted = (text: string): string => `'${text.replaceAll("'", "'\\''")}'`;
 
 /** Returns shell commands that get a token, create an order and fetch its decision. */
-const tryIt = ({ api, sandbox }: Addresses, request: unknown): string => {
+const tryIt = ({ api, sandbox, home }: Addresses, request: unknown): string => {
   const port = new URL(sandbox ?? '').port;
-  const env = port === '8081' ? '' : `LASTRO_SANDBOX_PORT=${port} `;
+  const ownHome = home === findHome({}) ? '' : `LASTRO_HOME=${quoted(home)} `;
+  const env = `${ownHome}${port === '8081' ? '' : `LASTRO_SANDBOX_PORT=${port} `}`;
   return `Create an order and see its decision (paste into a shell, in this folder):
 
 TOKEN=$(${env}npx lastro token --area CRD01 --scope "orders:write orders:read")
@@ -35,9 +37,9 @@ sleep 1; curl -s ${api}/v1/orders/$ORDER -H "Authorization: Bearer $TOKEN"
 
 /** Returns the message that `lastro up` prints when it is ready. */
 export const readyText = (addresses: Addresses, seconds: number, request: unknown): string => {
-  const { api, docs, sandbox, issuer, home } = addresses;
+  const { api, portal, docs, sandbox, issuer, home } = addresses;
   const rows = [
-    ['portal', `${api}/portal/`],
+    ['portal', portal],
     ['API', `${api} (${docs})`],
     ['sandbox', sandbox ?? 'off'],
     ['issuer', issuer ?? 'none: no token is accepted until OIDC_ISSUER is set'],

@@ -18,6 +18,7 @@ import { type Identity, readIdentity } from '../platform/http/identity-file.ts';
 import type { RateLimits } from '../platform/http/rate-limits.ts';
 import { watchWithdrawals } from '../platform/http/withdrawals.ts';
 import { recordPart } from '../platform/jobs/roles.ts';
+import { watchSubscribers } from '../platform/messaging/area-webhooks.ts';
 import { subscribersOf } from '../platform/messaging/outbox.ts';
 import { openSenders, type Senders } from '../platform/messaging/senders.ts';
 import { callbackProblem, webhookPolicy } from '../platform/messaging/webhooks.ts';
@@ -127,6 +128,8 @@ export const openParts = async (
 
   const access = await watchWithdrawals(openAuthentication(...identity.issuers), { db, log });
   opening.defer(access.close);
+  const receivers = works ? undefined : await watchSubscribers(config, { db, log });
+  opening.defer(() => receivers?.close());
 
   const idOf = personIdsFromKeys(
     await installationSecret(config, db, 'PERSON_ID_KEY'),
@@ -180,7 +183,7 @@ export const openParts = async (
       clock,
       idOf,
       store: store.store,
-      ...subscribersOf(config),
+      ...(receivers?.subscribers ?? subscribersOf(config)),
       archivedOrder: (orderKey) => archivedOrder(db, orderKey),
       callbackProblem: webhookProblem,
     },

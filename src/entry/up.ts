@@ -7,7 +7,14 @@ import { requireSetting, usesSandbox } from '../platform/real-systems.ts';
 import { type EnteredRegion, enterRegion } from '../recovery/recovery.ts';
 import type { ProcessDeps } from './base-services.ts';
 import { openCommandPostgres } from './command-postgres.ts';
-import { lockHome, readUpRecord, removeUpRecord, type UpRecord, writeUpRecord } from './home-lock.ts';
+import {
+  lockHome,
+  portalLinkOf,
+  readUpRecord,
+  removeUpRecord,
+  type UpRecord,
+  writeUpRecord,
+} from './home-lock.ts';
 import { describePortError, listenError, servesPort } from './ports.ts';
 import { handOverAlerts } from './recovery/hand-over.ts';
 import { type SandboxProcess, startSandboxProcess } from './sandbox-process.ts';
@@ -23,6 +30,8 @@ export type UpDeps = {
 
 export type Addresses = {
   readonly api: string;
+  /** With the sandbox, this link carries its secret. */
+  readonly portal: string;
   readonly docs: string;
   readonly sandbox: string | null;
   readonly issuer: string | null;
@@ -120,14 +129,17 @@ export const up = async ({
     process: processName(),
     api: api.url,
     sandbox: addresses?.url ?? null,
+    signsInAtSandbox: deps.config.OIDC_ISSUER === addresses?.issuer,
     startedAt: new Date().toISOString(),
   };
   await writeUpRecord(home, record);
   starting.defer(() => removeUpRecord(home));
+  const portal = await portalLinkOf(home, record);
   const parts = starting.move();
   return {
     addresses: {
       api: api.url,
+      portal,
       docs: `${api.url}/docs`,
       sandbox: record.sandbox,
       issuer: deps.config.OIDC_ISSUER ?? null,

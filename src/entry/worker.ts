@@ -12,6 +12,7 @@ import { hasPart } from '../platform/jobs/roles.ts';
 import { watchStuckJobs } from '../platform/jobs/stuck-jobs.ts';
 import { workOn } from '../platform/jobs/work.ts';
 import { holderName } from '../platform/ledger/leases.ts';
+import { recordAreaWebhooks } from '../platform/messaging/area-webhooks.ts';
 import { watchUnsentMail } from '../platform/messaging/mail-metrics.ts';
 import { workOnMail } from '../platform/messaging/mail-worker.ts';
 import { subscribersOf } from '../platform/messaging/outbox.ts';
@@ -80,6 +81,7 @@ const workOnDeskJobs = async (
     );
   });
 
+  await recordAreaWebhooks(db, desk);
   const orders = await workOnOrders(desk);
   beforeJobs.defer(orders.close);
   await workOnMandates({

@@ -59,6 +59,7 @@
       order: envelope_id
       erased: address_hash
       plain: envelope_id destinatario modelo notificacao_id canal situacao
+    area_webhooks: { plain: area_id url }
     entregas_area: { redacted: ultimo_erro, kept: destino, plain: mensagem_id canal status_entrega }
     entregas: { redacted: ultimo_erro, kept: destino, plain: mensagem_id canal status_entrega }
     chaves_idempotencia: { expires: cliente_id chave resposta, expiresAfter: a day, plain: hash_corpo local_http }

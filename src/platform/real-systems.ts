@@ -9,8 +9,7 @@ export const hasOwnPartners = (config: Pick<Config, 'PARTNERS_URL' | 'LASTRO_CON
 
 /**
  * Whether the sandbox stands in for the OIDC issuer and the partner services. It does so only if no real
- * system is configured, since anyone can get an admin token from the sandbox's issuer and its partner data is
- * made up.
+ * system is configured, since the sandbox's users and partner data are made up.
  */
 export const usesSandbox = (
   config: Pick<Config, (typeof realSystems)[number] | 'LASTRO_CONNECTIONS'>,

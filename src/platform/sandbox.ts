@@ -1,3 +1,5 @@
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import type { Config } from './config.ts';
 
 export type SandboxConfig = Pick<Config, 'LASTRO_SANDBOX_PORT' | 'OIDC_ISSUER' | 'PARTNERS_URL'>;
@@ -27,3 +29,16 @@ export const withSandbox = (env: NodeJS.ProcessEnv): NodeJS.ProcessEnv => {
     ...Object.fromEntries(missing.map(([name, api]) => [name, `${origin}/apis/${api}`])),
   };
 };
+
+export const sandboxSecretFile = (home: string): string => join(home, 'sandbox-secret');
+
+/** Returns the secret of a home's sandbox, or undefined if it has none or this user may not read it. */
+export const readSandboxSecret = (home: string): Promise<string | undefined> =>
+  readFile(sandboxSecretFile(home), 'utf8').then(
+    (text) => text.trim(),
+    () => undefined,
+  );
+
+/** Returns the portal's address. With the sandbox's secret, it also lets the browser that opens it sign in. */
+export const portalLink = (api: string, secret: string | undefined): string =>
+  `${api}/portal/${secret === undefined ? '' : `?secret=${secret}`}`;

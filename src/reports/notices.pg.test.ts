@@ -54,7 +54,7 @@ const ask = async (orderId: string, hook: string) => {
 
 const hooked = (hook: string) =>
   eventually('a webhook', async () => {
-    const answer = await fetch(`${post.url}/sandbox/webhooks/${hook}`);
+    const answer = await fetch(`${post.url}/sandbox/webhooks/${hook}`, { headers: post.headers });
     const calls = (await answer.json()) as { body: string }[];
     return calls.length > 0 ? calls.map(({ body }) => JSON.parse(body) as object) : undefined;
   });

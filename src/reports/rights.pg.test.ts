@@ -1,5 +1,6 @@
 // @module-tag slow
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { mintToken } from '../../sandbox/token.ts';
 import { type Desk, eventually, openDesk } from '../../test/services/builders/desk.ts';
 import { eventsOf, smallReports } from '../../test/services/builders/reports.ts';
 import { type Right, restoreRight, withdrawRight } from '../platform/http/withdrawals.ts';
@@ -13,7 +14,9 @@ beforeAll(async () => {
 });
 afterAll(() => desk.close());
 
-const tokenOf = (area: string) => desk.token(area, 'reports:read reports:write reports:unmasked');
+/** Always a new token, because one from before a withdrawal was lifted stays without that right. */
+const tokenOf = async (area: string, scope = 'reports:read reports:write reports:unmasked') =>
+  (await mintToken({ issuer: desk.sandbox.issuer, area, scope })).token;
 
 const withdraw = (clientId: string, right: Right | null) =>
   withdrawRight(desk.parts.reports, 'plantão', { clientId, right, reason: 'Contrato encerrado' });

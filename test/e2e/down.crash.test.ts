@@ -22,9 +22,13 @@ afterAll(async () => {
 
 it('from a subfolder, `status`, `access withdraw` and `down` all act on the running `lastro up`', async () => {
   const up = await npmStart(home);
-  const { api, issuer, pid } = up.addresses ?? expect.unreachable(up.stderr());
-  expect(await lastro('status')).toMatchObject({ home, up: { pid, api }, processes: { api: 1, worker: 1 } });
-  const { token } = await mintToken({ issuer: issuer ?? '', area: 'CRD01', scope: 'orders:read' });
+  const { api, portal, issuer, pid } = up.addresses ?? expect.unreachable(up.stderr());
+  expect(await lastro('status')).toMatchObject({
+    home,
+    up: { pid, api, portal },
+    processes: { api: 1, worker: 1 },
+  });
+  const { token } = await mintToken({ issuer: issuer ?? '', home, area: 'CRD01', scope: 'orders:read' });
   const status = async (): Promise<number> =>
     (await fetch(`${api}/v1/areas`, { headers: { authorization: `Bearer ${token}` } })).status;
   expect(await status()).toBe(200);

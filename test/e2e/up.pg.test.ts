@@ -51,8 +51,9 @@ const start = async (options?: Parameters<typeof npmStart>[1]): Promise<LastroPr
 
 const quorumCase = sandboxCases().find(({ expect: end }) => 'verdict' in end && end.verdict === 'quorum');
 
-const callsTo = async ({ api, issuer }: Addresses) => {
+const callsTo = async ({ api, issuer, home }: Addresses) => {
   const { token } = await mintToken({
+    home,
     issuer: issuer ?? '',
     area: 'CRD01',
     scope: 'orders:write orders:read',

@@ -11,7 +11,7 @@ const cnpj = '11222333000181';
 const underUp = async (folder, env, stack) => {
   const up = await start(folder, ['npx', 'lastro', 'up'], env);
   stack.defer(up.stop);
-  return { api: up.api, issuer: up.issuer };
+  return { api: up.api, issuer: up.issuer, entrance: up.portal };
 };
 
 /**
@@ -19,7 +19,7 @@ const underUp = async (folder, env, stack) => {
  * configured.
  */
 const underApiAndWorker = async (folder, env, stack) => {
-  const sandbox = await startSandbox({ port: await freePort(), home: join(folder, 'issuer'), companies: 0 });
+  const sandbox = await startSandbox({ port: await freePort(), home: env.LASTRO_HOME, companies: 0 });
   stack.defer(() => sandbox.close());
   const settings = {
     ...env,
@@ -30,7 +30,12 @@ const underApiAndWorker = async (folder, env, stack) => {
   };
   for (const service of ['api', 'worker'])
     stack.defer((await start(folder, [launcher(folder), service], settings)).stop);
-  return { api: `http://127.0.0.1:${env.LASTRO_PORT}`, issuer: sandbox.issuer, sandbox };
+  return {
+    api: `http://127.0.0.1:${env.LASTRO_PORT}`,
+    issuer: sandbox.issuer,
+    entrance: sandbox.entrance,
+    sandbox,
+  };
 };
 
 // An installation from git builds the package a second time, which takes minutes. A release job runs it.
@@ -42,7 +47,7 @@ describe.each([
   ['the tarball, under lastro api and lastro worker', 'tarball', underApiAndWorker],
 ])('a first quorum decision with Lastro installed from %s', (_name, source, serve) => {
   const stack = new AsyncDisposableStack();
-  let desk: { api: string; sandbox?: Awaited<ReturnType<typeof startSandbox>> };
+  let desk: { api: string; entrance: string; sandbox?: Awaited<ReturnType<typeof startSandbox>> };
   let call: (path: string, body?: object) => Promise<Response>;
   let apply: (mandates: object) => Promise<void>;
 
@@ -134,6 +139,7 @@ describe.each([
     try {
       const page = await browser.newPage();
       page.setDefaultTimeout(120_000);
+      await page.goto(desk.entrance);
       await page.goto(`${desk.api}/portal/empresas/${cnpj}`);
       await page.getByRole('button', { name: 'Entrar com a conta do banco' }).click();
       await page.getByRole('button', { name: 'Clara Nogueira' }).click();

@@ -97,6 +97,7 @@ describe('a TypeScript program that imports the entry points', () => {
       folder,
       [launcher(folder), 'token', '--area', 'CRD01', '--scope', 'orders:write orders:read'],
       {
+        LASTRO_HOME: up.home,
         LASTRO_SANDBOX_PORT: new URL(up.sandbox).port,
       },
     );

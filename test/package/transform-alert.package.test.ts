@@ -18,7 +18,8 @@ it("delivers the alert of the guide's SQL file after `load`, `transform run` and
   const up = await start(folder, [launcher(folder), 'up'], env);
   onTestFinished(async () => void (await up.stop()));
 
+  const headers = { authorization: `Bearer ${new URL(up.portal).searchParams.get('secret')}` };
   const mailbox = async (): Promise<string> =>
-    (await fetch(`http://127.0.0.1:${ports[8081]}/sandbox/mail`)).text();
+    (await fetch(`http://127.0.0.1:${ports[8081]}/sandbox/mail`, { headers })).text();
   await expect.poll(mailbox, { timeout: 120_000, interval: 500 }).toContain('taxa = 0.25');
 });

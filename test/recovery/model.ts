@@ -36,6 +36,9 @@ export type Model = {
   readonly withdrawals: Set<string>;
   /** The ids of the loaded rows and of the acknowledged orders, which go back in time with the database. */
   written: readonly string[];
+  /** The requester of each acknowledged order, and the people who have asked to be erased with their orders. */
+  readonly requesters: Map<string, string>;
+  readonly askedToBeErased: Set<string>;
   /** When each step ran, by the database's clock, on which simulated day, and what was written before and after it. */
   readonly history: {
     readonly from: Date;
@@ -54,6 +57,8 @@ export const newModel = (): Model => ({
   holds: new Set(),
   withdrawals: new Set(),
   written: [],
+  requesters: new Map(),
+  askedToBeErased: new Set(),
   history: [],
   day: 0,
   serial: 3,
@@ -111,6 +116,7 @@ const cancelOpenOrders = async ({ site, api }: World, cpf: string): Promise<void
 const erase: Step = async (world, model, draw) => {
   const { site } = world;
   const cpf = pick(model.people, draw);
+  model.askedToBeErased.add(cpf);
   await cancelOpenOrders(world, cpf);
   // Run the archive first, because erasure is refused while a killed archive run has left an unverified
   // batch.
@@ -182,7 +188,9 @@ const recover = async (
     .query(`UPDATE leases SET expires_at = now() - interval '1 second' WHERE name NOT LIKE 'backup/%'`);
   expect((await world.reconcile()).result).toMatchObject({ finished: true, problems: [] });
   model.written = await readWritten(site);
-  expect(possible).toContainEqual(model.written);
+  const lasting = (ids: readonly string[]) =>
+    ids.filter((id) => !model.askedToBeErased.has(model.requesters.get(id) ?? ''));
+  expect(possible.map(lasting)).toContainEqual(lasting(model.written));
   await checkInvariants(world, model);
 };
 
@@ -191,9 +199,9 @@ export const steps: Record<string, readonly [number, Step]> = {
   order: [
     2,
     async ({ site, api }, model, draw) => {
-      const { orderKey } = await api().place(
-        orderOf('alone', { requester: { type: 'person', document: pick(model.people, draw) } }),
-      );
+      const document = pick(model.people, draw);
+      const { orderKey } = await api().place(orderOf('alone', { requester: { type: 'person', document } }));
+      model.requesters.set(orderKey, document);
       model.written = [...model.written, orderKey].sort();
       await exportDesk(site);
     },

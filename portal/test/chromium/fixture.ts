@@ -114,6 +114,12 @@ const newPage = async (locale = 'pt-BR'): Promise<Page> => {
   return made;
 };
 
+/** Forgets every session. The browser keeps the sandbox's secret, like one that has opened the portal's link. */
+const signOut = async (): Promise<void> => {
+  await page.context().clearCookies();
+  await page.context().request.get(desk.sandbox.entrance);
+};
+
 export const openPage = async (): Promise<void> => {
   complaints = [];
   usual ??= await newPage();
@@ -167,7 +173,7 @@ const atPage = () => page.getByRole('navigation', { name: 'Principal' }).waitFor
 
 /** Opens a path with no session at the portal or the identity provider. */
 export const visitSignedOut = async (path: string): Promise<void> => {
-  await page.context().clearCookies();
+  await signOut();
   await page.goto(`${desk.url}${path}`);
 };
 
@@ -182,7 +188,7 @@ export const as = async (name: string, path = '/'): Promise<void> => {
   if (await button(name).isVisible()) return comeBack(path);
   const known = cookies.get(name);
   if (known) {
-    await page.context().clearCookies();
+    await signOut();
     await page.context().addCookies(known);
     await page.goto(`${desk.url}/portal${path}`);
     return atPage();

@@ -157,7 +157,10 @@ export const dutyByKeyboardTests = (): void => {
     await button('Reenviar 1 parada de Entrega de resultados').waitFor({ state: 'detached' });
     await expect.poll(focused).not.toMatch(/^BODY/);
     await eventually('the message to arrive', async () =>
-      ((await (await fetch(hook.split('?')[0] ?? '')).json()) as unknown[]).length > 1 ? true : undefined,
+      ((await (await fetch(hook.split('?')[0] ?? '', { headers: desk.sandbox.headers })).json()) as unknown[])
+        .length > 1
+        ? true
+        : undefined,
     );
   });
 };

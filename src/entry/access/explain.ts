@@ -26,8 +26,8 @@ const explain = async (context: CliContext, token: string) => {
       throw error instanceof Problem ? new ExpectedError(error.message, 1) : error;
     },
   );
-  const withdrawals = (await readWithdrawals(await context.postgres())).filter((withdrawal) =>
-    appliesTo(withdrawal, rights),
+  const withdrawals = (await readWithdrawals(await context.postgres(), { withLifted: true })).filter(
+    (withdrawal) => appliesTo(withdrawal, rights),
   );
   const general = withdrawals.filter(({ reportsOnly }) => !reportsOnly);
   const principal = withoutWithdrawn(principalFrom(rights), general);

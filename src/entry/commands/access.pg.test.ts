@@ -63,10 +63,24 @@ describe('access withdraw for a person', () => {
     },
   );
 
-  it("`access withdraw` warns about an unknown user, and the withdrawal applies to that user's first request", async () => {
+  it("`access withdraw` names an unknown user, and the withdrawal applies to that user's first request", async () => {
     const { stderr } = await access('withdraw', 'portal', '--subject', 'nova', '--reason', 'x');
-    expect(stderr).toContain('WARNING: Lastro has no record of nova on the client portal');
+    expect(stderr).toContain('Lastro has no record of nova on the client portal.');
     await refused(await person('nova'));
+  });
+
+  it.each([
+    ['fernanda.lmia@bank.example', 'fernanda.lima@bank.example'],
+    ['fernada.lima', 'fernanda.lima'],
+    ['id-of-fernamda.lina', 'id-of-fernanda.lima'],
+  ])('`access withdraw` stores the misspelt %s, names %s and fails', async (given, known) => {
+    await visit(await person('fernanda.lima'), 'id-of-fernanda.lima');
+
+    expect(await access('withdraw', '--subject', given, '--reason', 'x')).toMatchObject({
+      exitCode: 1,
+      stderr: expect.stringContaining(`it knows ${known},`),
+    });
+    expect((await access('list')).stdout).toContain(given);
   });
 
   it('`access withdraw` rejects an ambiguous user name and a withdrawal from all clients', async () => {
@@ -127,14 +141,15 @@ describe('access explain', () => {
   });
 });
 
-it('`access withdraw` and `access restore` say how to keep a leaked token from working again', async () => {
-  const steps = 'rotate the credentials at the issuer, and wait until the old tokens expire';
-
-  const withdrawn = await access('withdraw', 'credit-system', '--reason', 'Leaked secret');
-  expect(withdrawn.stdout).toContain(steps);
+it('after `access restore`, a token from before stays refused, and a new one works', async () => {
+  const leaked = await person('carla');
+  await visit(leaked, 'id-of-carla');
+  const withdrawn = await access('withdraw', '--subject', 'carla', '--reason', 'Leaked password');
+  expect(withdrawn.stdout + withdrawn.stderr).not.toMatch(/rotate|WARNING/);
 
   const id = /wdr_\w+/.exec(withdrawn.stdout)?.[0] ?? '';
-  const restored = await access('restore', id, '--json');
-  expect(restored.stderr).toContain(steps);
-  expect(JSON.parse(restored.stdout)).toEqual({ id });
+  expect(await access('restore', id)).toMatchObject({ stderr: '' });
+
+  const renewed = await person('carla');
+  await expect.poll(() => Promise.all([status(leaked), status(renewed)])).toEqual([401, 200]);
 });

@@ -5,7 +5,6 @@ import { table } from '../../platform/cli/table.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { readWithdrawals, type Withdrawal } from '../../platform/http/withdrawals.ts';
 import {
-  leakSteps,
   restoreAsOperator,
   type WithdrawOptions,
   withdrawAsOperator,
@@ -63,7 +62,7 @@ Examples:
     .option(...jsonOption)
     .action((client: string | undefined, options: WithdrawOptions) => withdraw(context, client, options));
   effect(access.command('restore'), 'writes')
-    .description('lift a withdrawal and restore access')
+    .description('lift a withdrawal, for the tokens that are issued from now on')
     .argument('<id>', 'withdrawal id, from `lastro access list`')
     .option(...jsonOption)
     .action(async (id: string, { json }: { json?: boolean }) => {
@@ -97,7 +96,6 @@ const withdraw = async (
 
   const text = [
     table([rowOf(result)]),
-    `If a token or secret leaked, ${leakSteps} before you restore access.`,
     ...pendingChanges.map(
       (id) =>
         `Their mandate change ${id} is still pending; to end it: POST /v1/mandates/changes/${id}/reject`,

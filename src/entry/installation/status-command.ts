@@ -18,6 +18,7 @@ import {
 } from '../../recovery/recovery.ts';
 import { showBytes } from '../../shared/bytes.ts';
 import { counted } from '../../shared/wording/counted.ts';
+import { portalLinkOf } from '../home-lock.ts';
 import { databaseName, noInstallation } from './existing.ts';
 import { type Connected, connectedProcesses, findUp, withRunningDatabase } from './running.ts';
 import { measureDatabase, measureStores, type Size } from './sizes.ts';
@@ -33,7 +34,12 @@ export type Status = {
   };
   readonly store: string;
   readonly backupStore: string;
-  readonly up: { readonly pid: number; readonly api: string; readonly startedAt: string } | null;
+  readonly up: {
+    readonly pid: number;
+    readonly api: string;
+    readonly portal: string;
+    readonly startedAt: string;
+  } | null;
   /** Counts of the connected processes, or null if the database is not running. */
   readonly processes: Connected | null;
   /** A size is null if it could not be read. */
@@ -67,7 +73,9 @@ const readStatus = async (config: Config): Promise<Status> => {
     database: { embedded: !url, location: url ? databaseName(url) : join(home, 'postgres'), state },
     store: withoutCredentials(store),
     backupStore: withoutCredentials(config.BACKUP_STORE ?? store),
-    up: up ? { pid: up.pid, api: up.api, startedAt: up.startedAt } : null,
+    up: up
+      ? { pid: up.pid, api: up.api, portal: await portalLinkOf(home, up), startedAt: up.startedAt }
+      : null,
     processes: found?.processes ?? null,
     sizes: { database: found?.size ?? null, ...(await stores) },
     backupKeepDays: config.BACKUP_KEEP_DAYS,
@@ -103,6 +111,7 @@ const statusText = ({
     `sizes      database ${sizeText(sizes.database)}, store ${sizeText(sizes.store)}, ` +
       `backups ${sizeText(sizes.backups)} (compressed, kept for ${counted(backupKeepDays, 'day')})`,
     `lastro up  ${up ? `process ${up.pid} at ${up.api}, since ${up.startedAt}` : 'not running'}`,
+    ...(up ? [`portal     ${up.portal}`] : []),
     ...(processes
       ? [
           `connected  ${processes.api} API, ${processes.worker} worker, ${processes.backup} backup${processes.dataWorker ? `, ${processes.dataWorker} data worker` : ''}`,
@@ -113,7 +122,7 @@ const statusText = ({
 export const register: RegisterCommands = (program, context) => {
   effect(program.command('status'), 'reads')
     .description(
-      'show which home, database and object store commands use here, their sizes, the backups, and what is running',
+      "show which home, database and object store commands use here, their sizes, the backups, what is running, and the portal's link",
     )
     .option(...jsonOption)
     .addHelpText(

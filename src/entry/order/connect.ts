@@ -13,19 +13,20 @@ export type Connection = { api: Client; isSandbox: boolean };
 type SandboxTokens = {
   mintToken: (input: {
     issuer: string;
+    home: string;
     area: string;
     scope: string;
     system: boolean;
   }) => Promise<{ token: string }>;
 };
 
-const sandboxToken = async (sandbox: string): Promise<string> => {
+const sandboxToken = async (sandbox: string, home: string): Promise<string> => {
   const { mintToken } = await loadSandboxCommands<SandboxTokens>(
     new URL('../../../sandbox/token.ts', import.meta.url),
   );
   const issuer = `${sandbox}/oidc`;
   const scope = 'orders:read orders:write ops:read';
-  return (await mintToken({ issuer, area: '*', scope, system: true })).token;
+  return (await mintToken({ issuer, home, area: '*', scope, system: true })).token;
 };
 
 const fetchIn =
@@ -59,7 +60,7 @@ const connect = async ({ env, config, signal }: CliContext, options: ConnectOpti
   // A sandbox token goes only to the API that was started with that sandbox.
   const given = (options.token || env['LASTRO_TOKEN'])?.trim().replace(/^Bearer /, '');
   const sandbox = up?.api === baseUrl.replace(/\/$/, '') && up.sandbox;
-  const token = given || (sandbox && (await sandboxToken(sandbox)));
+  const token = given || (sandbox && (await sandboxToken(sandbox, config().LASTRO_HOME)));
   if (!token || !/^[!-~]+$/.test(token))
     throw new ExpectedError(`${baseUrl} needs an access token: set LASTRO_TOKEN, or pass --token`);
 

@@ -46,7 +46,9 @@ const hookOf = (name: string, query = ''): string => `${desk.sandbox.url}/sandbo
 
 const receivedBy = (name: string, count: number): Promise<ReceivedWebhook[]> =>
   eventually(`${count} webhook(s) to ${name}`, async () => {
-    const found = (await (await fetch(hookOf(name))).json()) as ReceivedWebhook[];
+    const found = (await (
+      await fetch(hookOf(name), { headers: desk.sandbox.headers })
+    ).json()) as ReceivedWebhook[];
     return found.length >= count ? found : undefined;
   });
 

@@ -237,7 +237,9 @@ it('a receiver that sees only webhooks ends with the same states', async () => {
   expect(await announceOutdated(desk.deps)).toBe(0);
   const { rowCount } = await desk.db.query("SELECT FROM mensagens WHERE tipo LIKE 'envelope.%'");
   const messages = await eventually('every webhook', async () => {
-    const calls = (await (await fetch(hook())).json()) as { body: string }[];
+    const calls = (await (await fetch(hook(), { headers: desk.sandbox.headers })).json()) as {
+      body: string;
+    }[];
     return calls.length === rowCount ? calls.map(({ body }) => JSON.parse(body)) : undefined;
   });
   const last = Object.fromEntries(messages.map((message) => [message.contractId, message]));

@@ -58,6 +58,8 @@ export type Principal = {
    * check it with `requirePerson`.
    */
   readonly kind?: CallerKind;
+  /** When the caller's token was issued, in milliseconds since 1970. Absent for work that has no token. */
+  readonly issuedAt?: number;
   /** The subject's user names and e-mail addresses, in lower case. */
   readonly names?: readonly string[];
   /**
@@ -104,7 +106,7 @@ const challenge = (error: string): Record<string, string> => ({
   'www-authenticate': `Bearer realm="lastro", error="${error}"`,
 });
 
-const refused = (reason: string): Problem =>
+export const refused = (reason: string): Problem =>
   new Problem('unauthenticated', `The token was rejected: ${reason}.`, {
     headers: challenge('invalid_token'),
   });
@@ -115,6 +117,7 @@ export const principalFrom = ({ clientId, subject, kind, names, grants, ...right
   subject,
   kind,
   names,
+  issuedAt: rights.issuedAt,
   ...(rights.encodedId !== undefined && { encodedId: rights.encodedId }),
   scopes: new Set(grants.flatMap((grant) => grant.scopes)),
   areas: new Set(

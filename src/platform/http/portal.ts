@@ -92,6 +92,7 @@ export const portalRoutes = async (
   const files = await readFiles(folder);
   const zipped = new Map<string, Promise<Buffer>>();
   const policy = portalPolicy([new URL(settings.issuer).origin, ...connect]);
+  const hasSandboxIssuer = settings.isSandbox && new URL(settings.issuer).hostname === '127.0.0.1';
 
   const send = async (request: FastifyRequest, reply: FastifyReply, path: string, file: PortalFile) => {
     void reply.headers({
@@ -120,6 +121,13 @@ export const portalRoutes = async (
     );
     app.get('/portal/*', options, async (request, reply) => {
       const { '*': path } = request.params as { '*': string };
+      const { secret } = request.query as { secret?: unknown };
+      // The sandbox checks the secret of a portal link, and sends the browser back without it.
+      if (hasSandboxIssuer && typeof secret === 'string') {
+        const to = `${request.protocol}://${request.host}/portal/${path}`;
+        return reply.redirect(`${settings.issuer}/enter?${new URLSearchParams({ secret, to })}`, 302);
+      }
+
       const file = files.get(path);
       if (file) return send(request, reply, path, file);
       const index = files.get('index.html');

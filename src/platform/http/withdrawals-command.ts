@@ -1,8 +1,9 @@
+import { setTimeout as sleep } from 'node:timers/promises';
 import { isCnpj } from '../../shared/cpf-cnpj.ts';
 import { isCpf } from '../../shared/wording/check-digits.ts';
 import { type CliContext, write } from '../cli/context.ts';
 import { ExpectedError } from '../errors.ts';
-import { everyClient, subjectsNamed, wasSeen } from '../identity/known-callers.ts';
+import { everyClient, similarSubject, subjectsNamed, wasSeen } from '../identity/known-callers.ts';
 import { runOrigin } from '../jobs/runs.ts';
 import { publishOrWarn } from '../journal/watch.ts';
 import { scopes } from './auth.ts';
@@ -16,14 +17,11 @@ export type WithdrawOptions = Partial<Record<'subject' | Right['type'], string>>
 
 type Request = Omit<WithdrawOptions, 'json'> & { clientId: string; reportsOnly?: boolean };
 
-/** What an operator must do after a leak, since lifting a withdrawal also lifts it for the leaked tokens. */
-export const leakSteps = 'rotate the credentials at the issuer, and wait until the old tokens expire';
-
 const clock = (): Date => new Date();
 
 /**
  * Validates and stores an operator's withdrawal of access, and publishes it to the recovery journal so that a
- * database restore cannot undo it. Warns if the affected client or subject has never presented a token
+ * database restore cannot undo it. Says so if the affected client or subject has never presented a token
  * (`seen`).
  * @throws ExpectedError if the right is invalid or the subject is ambiguous
  */
@@ -49,7 +47,7 @@ export const withdrawAsOperator = async (
     reportsOnly,
   });
   await publishOrWarn(context);
-  if (!seen) await write(context.stderr, unknownCallerWarning(request));
+  if (!seen) await reportUnknown(context, request);
   return { withdrawal, subjectIds, seen };
 };
 
@@ -63,19 +61,22 @@ export const restoreAsOperator = async (context: CliContext, id: string): Promis
   if (!restored) return false;
 
   await publishOrWarn(context);
-  await write(
-    context.stderr,
-    `lastro: WARNING: Unexpired tokens regain this access, including leaked ones. After a leak, withdraw it again unless you have done both: ${leakSteps}.\n`,
-  );
+  // Tokens state their time in whole seconds. Any that is issued after this command must count as new.
+  await sleep(1_001 - (Date.now() % 1_000));
   return true;
 };
 
-const unknownCallerWarning = ({ clientId, subject }: Request): string => {
-  const who =
-    subject === undefined
-      ? `the client ${clientId}`
-      : `${subject}${clientId === everyClient ? '' : ` on the client ${clientId}`}`;
-  return `lastro: WARNING: Lastro has no record of ${who}, so this may withdraw nothing. The withdrawal is stored and applies to any token with exactly this ${subject === undefined ? 'client id' : 'subject id, user name or e-mail address'}. Check the spelling.\n`;
+/** Tells the operator that no caller has this name. One that looks misspelt may leave a leaver's access in place. */
+const reportUnknown = async (context: CliContext, { clientId, subject }: Request): Promise<void> => {
+  const onClient = clientId === everyClient ? '' : ` on the client ${clientId}`;
+  const who = subject === undefined ? `the client ${clientId}` : `${subject}${onClient}`;
+  const similar = subject === undefined ? undefined : await similarSubject(await context.postgres(), subject);
+
+  const advice = similar
+    ? `, but it knows ${similar}, who keeps their access. If you meant them, withdraw that name too`
+    : '';
+  await write(context.stderr, `lastro: the withdrawal is stored. Lastro has no record of ${who}${advice}.\n`);
+  if (similar) context.setExitCode(1);
 };
 
 /**

@@ -1,6 +1,7 @@
 // @module-tag slow
 import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { mintToken } from '../../../sandbox/token.ts';
 import { runCommand } from '../../../test/services/builders/command-line.ts';
 import { type Desk, eventually, openDesk, orderOf } from '../../../test/services/builders/desk.ts';
 import { startApi } from '../../entry/api.ts';
@@ -82,8 +83,14 @@ describe('access withdrawal', () => {
 
     expect(await access('list')).toMatchObject([{ id, clientId: 'area-CRD01', reason: 'Chave vazada' }]);
     await access('restore', id);
-    await answered(200, ['GET', '/v1/orders'], token);
-    expect(await statuses(token)).toEqual(before);
+    const { token: renewed } = await mintToken({
+      issuer: desk.sandbox.issuer,
+      area: 'CRD01',
+      scope: allScopes,
+    });
+    await answered(200, ['GET', '/v1/orders'], renewed);
+    expect(await statuses(renewed)).toEqual(before);
+    expect(new Set(await statuses(token))).toEqual(new Set([401]));
     await expect(access('restore', id)).rejects.toThrow(`${id} is not an active withdrawal`);
     const { rows } = await desk.db.query(
       `SELECT acao FROM trilha_auditoria WHERE recurso = $1 ORDER BY quando`,
@@ -99,6 +106,8 @@ describe('access withdrawal', () => {
     await answered(403, ['POST', '/v1/orders', {}], token);
     expect((await ask(desk.url, ['GET', '/v1/orders'], token)).status).toBe(200);
     await access('restore', id);
+    await sleep(1_500);
+    await answered(403, ['POST', '/v1/orders', {}], token);
   });
 
   it.each([

@@ -7,7 +7,7 @@ import type { Log } from '../log.ts';
 import { refreshPeriodically } from '../periodic-refresh.ts';
 import { type Db, transaction } from '../postgres/pool.ts';
 import { recordAudit } from '../security/audit.ts';
-import type { Authenticate, Principal } from './auth.ts';
+import { type Authenticate, type Principal, refused } from './auth.ts';
 
 /** One right of a token. A `document` is the CPF or CNPJ of a bank customer, from the `clients` claim. */
 export type Right = { readonly type: 'scope' | 'area' | 'document'; readonly value: string };
@@ -32,6 +32,8 @@ export type Withdrawal = {
   readonly reason: string;
   readonly by: string;
   readonly at: Date;
+  /** When it was lifted. It still applies to the tokens issued before that, since one of them may have leaked. */
+  readonly liftedAt?: Date;
 };
 
 type Deps = { readonly db: Pool; readonly clock: () => Date };
@@ -84,14 +86,18 @@ export const restoreRight = ({ db, clock }: Deps, operator: string, id: string):
     return true;
   });
 
-/** Returns the active withdrawals, newest first. */
-export const readWithdrawals = async (db: Db): Promise<Withdrawal[]> => {
-  const { rows } = await db.query<Withdrawal>(
+/** Returns the active withdrawals, newest first. To check a token, add those lifted in the last year. */
+export const readWithdrawals = async (db: Db, { withLifted = false } = {}): Promise<Withdrawal[]> => {
+  const found = await db.query<Omit<Withdrawal, 'liftedAt'> & { liftedAt: Date | null }>(
     `SELECT retirada_id AS id, cliente_id AS "clientId", solicitante AS subject,
        CASE WHEN tipo_direito IS NOT NULL THEN json_build_object('type', tipo_direito, 'value', valor_direito) END AS right,
-       motivo AS reason, retirado_por AS by, retirado_em AS at, somente_relatorios AS "reportsOnly"
-     FROM direitos_retirados WHERE devolvido_em IS NULL ORDER BY retirada_id DESC`,
+       motivo AS reason, retirado_por AS by, retirado_em AS at, somente_relatorios AS "reportsOnly",
+       devolvido_em AS "liftedAt"
+     FROM direitos_retirados WHERE devolvido_em IS NULL OR ($1 AND devolvido_em > now() - interval '1 year')
+     ORDER BY retirada_id DESC`,
+    [withLifted],
   );
+  const rows = found.rows.map(({ liftedAt, ...row }) => (liftedAt ? { ...row, liftedAt } : row));
   const names = rows.flatMap(({ subject }) => subject ?? []);
   if (names.length === 0) return rows;
   const named = await subjectsNamed(db, names);
@@ -103,9 +109,10 @@ export const readWithdrawals = async (db: Db): Promise<Withdrawal[]> => {
 
 /** Whether a withdrawal applies to a caller. */
 export const appliesTo = (
-  { clientId, subject, subjectIds = [] }: Withdrawal,
-  caller: Pick<Principal, 'clientId' | 'subject' | 'names' | 'encodedId'>,
+  { clientId, subject, subjectIds = [], liftedAt }: Withdrawal,
+  caller: Pick<Principal, 'clientId' | 'subject' | 'names' | 'encodedId' | 'issuedAt'>,
 ): boolean =>
+  (liftedAt === undefined || (caller.issuedAt ?? Number.POSITIVE_INFINITY) < liftedAt.getTime()) &&
   [caller.clientId, caller.encodedId, everyClient].includes(clientId) &&
   (subject === null ||
     [caller.subject, caller.encodedId].includes(subject) ||
@@ -177,7 +184,7 @@ export const watchWithdrawals = async (
 ): Promise<{ authenticate: Authenticate; isWithdrawn: (holder: string) => boolean; close: () => void }> => {
   let byClient = new Map<string, Withdrawal[]>();
   const read = async (): Promise<void> => {
-    byClient = Map.groupBy(await readWithdrawals(db), ({ clientId }) => clientId);
+    byClient = Map.groupBy(await readWithdrawals(db, { withLifted: true }), ({ clientId }) => clientId);
   };
   await read();
   const callers = openCallerRecorder(db);
@@ -195,6 +202,11 @@ export const watchWithdrawals = async (
           .flatMap((id) => byClient.get(id) ?? [])
           .filter((withdrawal) => appliesTo(withdrawal, found));
         if (all.length === 0) return found;
+        // A 401 makes a client fetch a new token, and a person sign in again.
+        const ofEverything = all.filter(({ right, reportsOnly }) => right === null && !reportsOnly);
+        if (ofEverything.length > 0 && ofEverything.every(({ liftedAt }) => liftedAt))
+          throw refused('it was issued before its access was restored; get a new one');
+
         const principal = { ...found, withdrawalIds: all.map(({ id }) => id) };
         const general = all.filter(({ reportsOnly }) => !reportsOnly);
         const left = withoutWithdrawn(principal, general);
@@ -204,7 +216,11 @@ export const watchWithdrawals = async (
       },
       { wasGood: authenticate.wasGood },
     ),
-    isWithdrawn: (holder) => isWithdrawnFrom(holder, [...byClient.values()].flat()),
+    isWithdrawn: (holder) =>
+      isWithdrawnFrom(
+        holder,
+        [...byClient.values()].flat().filter(({ liftedAt }) => !liftedAt),
+      ),
     close: () => {
       for (const loop of loops) loop.close();
     },

@@ -168,9 +168,13 @@ describe('without an identity file', () => {
     ).toBe(true);
   });
 
-  it("a non-portal client's token with only a sub claim to identify a user keeps its scopes, but is refused for actions that need a person", async () => {
+  it("a non-portal client's token that may be a person's gets no scopes, and is refused for actions that need a person", async () => {
     const principal = await principalOf({ aud, azp: 'motor', sub: uuid, scope: 'models:write' });
-    expect(principal.scopes).toEqual(new Set(['models:write']));
+    expect(principal.scopes.size).toBe(0);
+    expect((await principalOf({ ...signedIn, azp: 'intranet' })).scopes.size).toBe(0);
+    expect((await principalOf({ aud, azp: 'motor', sub: 'motor', scope: 'models:write' })).scopes.size).toBe(
+      1,
+    );
     expect(() => requirePerson(principal, 'review')).toThrow('does not show that a person signed in');
   });
 });

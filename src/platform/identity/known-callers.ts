@@ -1,4 +1,5 @@
 import { hash } from 'node:crypto';
+import { nearest } from '../../shared/edit-distance.ts';
 import type { Db } from '../postgres/pool.ts';
 
 /** A client and subject that presented a valid token, with the subject's user names and e-mail addresses. */
@@ -71,6 +72,39 @@ export const subjectsNamed = async (db: Db, names: readonly string[]): Promise<M
   );
   const byHash = Map.groupBy(rows, (row) => row.name_hash);
   return new Map(names.map((name) => [name, (byHash.get(nameHash(name)) ?? []).map((row) => row.subject)]));
+};
+
+const nameCharacters = [...'abcdefghijklmnopqrstuvwxyz0123456789._-@áâãçéêíóôõú'];
+
+/** Returns the texts that differ from a name by one missing, added, replaced or swapped character. */
+const typosOf = (name: string): string[] =>
+  Array.from({ length: name.length + 1 }, (_, at) => {
+    const [start, rest] = [name.slice(0, at), name.slice(at)];
+    return [
+      start + rest.slice(1),
+      start + rest.charAt(1) + rest.charAt(0) + rest.slice(2),
+      ...nameCharacters.flatMap((character) => [start + character + rest, start + character + rest.slice(1)]),
+    ];
+  }).flat();
+
+/** Returns another known subject id, user name or e-mail address that `subject` may misspell. */
+export const similarSubject = async (db: Db, subject: string): Promise<string | undefined> => {
+  // Names are stored as hashes, so their likely spellings are looked up one by one.
+  const name = subject.toLowerCase();
+  const typos = typosOf(name.slice(0, 254)).filter((typo) => typo !== '' && typo !== name);
+  const [named] = [...(await subjectsNamed(db, typos))].find(([, subjects]) => subjects.length > 0) ?? [];
+
+  const { rows } = await db.query<{ id: string }>(
+    'SELECT DISTINCT subject AS id FROM known_callers WHERE subject <> $1',
+    [subject],
+  );
+  return (
+    named ??
+    nearest(
+      subject,
+      rows.map(({ id }) => id),
+    )
+  );
 };
 
 /** Whether a client has ever presented a token. With `subjects`, only tokens of those subjects count. */

@@ -28,8 +28,8 @@ export type RightsRules = {
   readonly preset?: PresetName | undefined;
   readonly claims?: Partial<ClaimNames> | undefined;
   /**
-   * Which tokens are granted the scopes that they carry: none, those of systems (not people), all but the
-   * portal's (`api`, the default), or all.
+   * Which tokens are granted the scopes that they carry: none, those of systems (not people), those of
+   * systems and of tokens that declare their scopes filtered (`api`, the default), or all.
    */
   readonly tokenScopes?: 'none' | 'systems' | 'api' | 'all' | undefined;
   /**
@@ -60,6 +60,8 @@ export type Rights = {
   readonly names: readonly string[];
   readonly kind: CallerKind;
   readonly kindEvidence: string;
+  /** When the token was issued, in milliseconds since 1970. */
+  readonly issuedAt: number;
   readonly grants: readonly Grant[];
   /**
    * The caller's default bank departments (areas), tied to no particular scopes. They come from the token's
@@ -118,8 +120,8 @@ export const namesOf = (payload: JWTPayload, paths: readonly string[]): string[]
 ];
 
 /**
- * Most issuers give a person every scope that the client asks for, and the portal asks for all. So the scopes
- * of a portal token count only if the operator, or the issuer in the signed token, declares that the issuer
+ * Most issuers give a person every scope that the client asks for, whichever application that is. So the scopes
+ * of a token that may be a person's count only if the operator, or the issuer in the signed token, declares that the issuer
  * grants each person only their own scopes.
  */
 const whyScopesAreIgnored = (
@@ -128,13 +130,11 @@ const whyScopesAreIgnored = (
 ): string | undefined => {
   if (tokenScopes === 'all') return undefined;
   if (tokenScopes === 'none') return 'tokenScopes is none';
-  if (tokenScopes === 'systems')
-    return kind === 'system' && !isPortal
-      ? undefined
-      : 'only systems get permissions from scopes; map a role';
-  return isPortal && payload.scopes_filtered !== true
-    ? 'the portal requests every scope; map roles in OIDC_IDENTITY_FILE, or set OIDC_FILTERS_SCOPES'
-    : undefined;
+  if (kind === 'system' && !isPortal) return undefined;
+  if (tokenScopes === 'systems') return 'only systems get permissions from scopes; map a role';
+  return payload.scopes_filtered === true
+    ? undefined
+    : "a person's application can request any scope; map roles in OIDC_IDENTITY_FILE, or set OIDC_FILTERS_SCOPES";
 };
 
 /**
@@ -147,6 +147,9 @@ const withDecodedClient = (token: JWTPayload, { clients }: RightsRules, preset: 
 
   return clients?.has(id) && !clients.has(token.sub) ? { ...token, sub: id } : token;
 };
+
+/** The assumed lifetime of a token that does not say when it was issued. */
+const longestLifetimeSeconds = 86_400;
 
 /**
  * Derives the caller's identity and rights from a verified token's claims. `session` is true if the token
@@ -199,6 +202,7 @@ export const rightsOf = (token: JWTPayload, rules: RightsRules, session: boolean
     names: kind === 'system' ? [] : namesOf(payload, claims.names),
     kind,
     kindEvidence: evidence,
+    issuedAt: (payload.iat ?? payload.nbf ?? (payload.exp ?? 0) - longestLifetimeSeconds) * 1_000,
     grants: mappings.flatMap(({ source, scopes = [], areas = sharedAreas }) =>
       scopes.length > 0 ? [{ source, scopes, areas }] : [],
     ),

@@ -20,7 +20,7 @@ export const identityTopic = {
     },
     OIDC_FILTERS_SCOPES: {
       about:
-        'Declares that the issuer gives each person only the scopes that they may have. Most issuers do not. Without this or mapped roles, a portal sign-in grants nothing.',
+        "Declares that the issuer gives each person only the scopes that they may have. Most issuers do not. Without this or mapped roles, a person's token grants nothing.",
       schema: flag.default(false),
     },
     PORTAL_CLIENT_ID: {

@@ -14,7 +14,7 @@ import { type Backlog, bodiesOf } from '../../platform/journal/replay.ts';
 import { replayRotations } from '../../platform/journal/secrets.ts';
 import type { Undone } from '../../platform/journal/undone.ts';
 import { watchJournal } from '../../platform/journal/watch.ts';
-import { subscribersOf } from '../../platform/messaging/outbox.ts';
+import { readSubscribers } from '../../platform/messaging/area-webhooks.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { type GaugeDeps, queriedGauge } from '../../platform/postgres/queried-gauge.ts';
 import { importJournalledErasures } from '../../platform/privacy/journalled-erasures.ts';
@@ -94,7 +94,7 @@ export const keepJournal = async (config: Config, parts: ProcessParts): Promise<
     ...parts,
     keepDays: recentEntryDays(config.BACKUP_KEEP_DAYS),
     replay: async (backlog) => {
-      await replayDesk({ journal, jobs, clock, ...subscribersOf(config) }, backlog);
+      await replayDesk({ journal, jobs, clock, ...(await readSubscribers(config, db)) }, backlog);
       // Reapply the read restrictions on lake tables, except on the archived orders table. Only the
       // reconciliation that follows a restore may commit to that table, because it must first recover the
       // table's commits from after the restore point.

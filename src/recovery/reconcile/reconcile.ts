@@ -33,7 +33,7 @@ import {
 } from '../../platform/journal/replay.ts';
 import { findForeignStore } from '../../platform/journal/state.ts';
 import type { Undone } from '../../platform/journal/undone.ts';
-import { subscribersOf } from '../../platform/messaging/outbox.ts';
+import { readSubscribers } from '../../platform/messaging/area-webhooks.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { epochsOfLostSeals, recordAudit } from '../../platform/security/audit.ts';
 import { installationKeys } from '../../platform/security/installation-secrets.ts';
@@ -175,7 +175,10 @@ const replayWithJobs = async (
     enqueue: async (...job) => (await open()).enqueue(...job),
     enqueueAll: async (...all) => (await open()).enqueueAll(...all),
   };
-  return await replayDesk({ journal, jobs, clock: () => new Date(), ...subscribersOf(config) }, backlog);
+  return await replayDesk(
+    { journal, jobs, clock: () => new Date(), ...(await readSubscribers(config, pool)) },
+    backlog,
+  );
 };
 
 const journalProblems = async (

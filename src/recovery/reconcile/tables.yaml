@@ -56,6 +56,7 @@ back:
   - analysed_releases
   - archive_scans
   - archived_copies
+  - area_webhooks
   - areas
   - backup_service
   - chaves_idempotencia

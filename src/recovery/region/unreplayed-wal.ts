@@ -1,7 +1,7 @@
+import type { Pool } from 'pg';
 import { withOpened } from '../../platform/cli/context.ts';
 import type { Config } from '../../platform/config.ts';
 import { parseLsn } from '../../platform/postgres/lsn.ts';
-import type { Db } from '../../platform/postgres/pool.ts';
 import type { Store } from '../../platform/store/store.ts';
 import { openBackupStore } from '../backup-store.ts';
 import { findChain, findLastCommit, planRestore } from '../restore-plan.ts';
@@ -19,7 +19,7 @@ const replayedSql = `
   SELECT pg_last_wal_replay_lsn()::text AS lsn,
     coalesce(pg_last_xact_replay_timestamp(), (SELECT renewed_at + make_interval(secs => $1) FROM active_region)) AS at`;
 
-const findIn = async (store: Store, db: Db, leaseSeconds: number): Promise<Date | undefined> => {
+const findIn = async (store: Store, db: Pool, leaseSeconds: number): Promise<Date | undefined> => {
   const { system, timeline: own } = await identifyServer(db);
   const archive = { store, system, segmentBytes: await segmentSizeOf(db) };
   const { ends } = await listWal(archive);
@@ -43,5 +43,5 @@ const findIn = async (store: Store, db: Db, leaseSeconds: number): Promise<Date 
 };
 
 /** Returns the time of the last commit in the backups, if a promoted replica lacks that commit. */
-export const findUnreplayedCommit = (config: Config, db: Db): Promise<Date | undefined> =>
+export const findUnreplayedCommit = (config: Config, db: Pool): Promise<Date | undefined> =>
   withOpened(openBackupStore(config), ({ store }) => findIn(store, db, config.REGION_LEASE_SECONDS));

@@ -15,6 +15,8 @@ import type { OrderView } from '../../../src/orders/view/view.ts';
 import type { PartnersDeps } from '../../../src/partners/partners.ts';
 import { parseConfig } from '../../../src/platform/config.ts';
 import type { Jobs } from '../../../src/platform/jobs/jobs.ts';
+import { sandboxSecretFile } from '../../../src/platform/sandbox.ts';
+import { homeSecret } from '../../../src/platform/security/home-secret.ts';
 import type { ReportMaker } from '../../../src/reports/reports.ts';
 import { type TestDatabase, testDatabase } from '../servers/postgres.ts';
 import { assertDocumented } from '../suites/documented-response.ts';
@@ -78,7 +80,7 @@ export const isWaiting = ({ waiting }: OrderView): boolean => waiting !== null;
  * Generating the issuer's keys is the slowest part of starting the sandbox, so all desks in a process share
  * one set.
  */
-const issuerHome = join(tmpdir(), `lastro-issuer-${process.pid}`);
+export const sandboxHome = join(tmpdir(), `lastro-issuer-${process.pid}`);
 
 /**
  * Ignores hourly and daily schedules, so that retention and maintenance do not change a test's data at certain
@@ -104,8 +106,9 @@ export const openDesk = async ({
   opened.defer(() => rm(home, { recursive: true, force: true }));
   const database = given ?? (await testDatabase());
   opened.defer(database.drop);
-  const sandbox = await startSandbox({ port: 0, home: issuerHome, companies: 10 });
+  const sandbox = await startSandbox({ port: 0, home: sandboxHome, companies: 10 });
   opened.defer(() => sandbox.close());
+  await homeSecret(sandboxSecretFile(home), () => sandbox.secret);
   const config = parseConfig({
     LASTRO_HOME: home,
     LASTRO_PORT: '0',

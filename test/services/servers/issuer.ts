@@ -23,7 +23,7 @@ export const startIssuer = async () => {
   return {
     url,
     token: (claims: JWTPayload, kid = current.kid): Promise<string> =>
-      new SignJWT(claims)
+      new SignJWT({ iat: Math.floor(Date.now() / 1_000), ...claims })
         .setProtectedHeader({ alg: 'ES256', kid })
         .setIssuer(url)
         .setExpirationTime('1h')

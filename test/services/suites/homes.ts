@@ -101,7 +101,9 @@ export const workOnHomes = async ({
   }
 
   const calls = await eventually('a webhook for each order', async () => {
-    const found = (await (await fetch(callbackUrl)).json()) as ReceivedWebhook[];
+    const found = (await (
+      await fetch(callbackUrl, { headers: desk.sandbox.headers })
+    ).json()) as ReceivedWebhook[];
     return found.length >= orders ? found : undefined;
   });
   for (const { body, headers } of calls)

@@ -18,6 +18,7 @@ const signIn = async (
   returnTo = '/portal/ordens?q=a',
 ): Promise<PlainBrowser & { at: string }> => {
   const browser = openBrowser({ stopAt: `${desk.url}/portal/` });
+  await browser.go(desk.sandbox.entrance);
   const choice = await browser.go(`${desk.url}/session/start?returnTo=${encodeURIComponent(returnTo)}`);
   const { url } = await browser.go(choice.url, { form: { person } });
   return { ...browser, at: url.slice(desk.url.length) };
@@ -60,6 +61,7 @@ describe('signing in', () => {
 
   it('supports signing in from several tabs at once', async () => {
     const browser = openBrowser({ stopAt: `${desk.url}/portal/` });
+    await browser.go(desk.sandbox.entrance);
     const tabs = await Promise.all(
       ['a', 'b'].map((page) => browser.go(`${desk.url}/session/start?returnTo=/portal/${page}`)),
     );
