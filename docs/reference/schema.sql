@@ -290,6 +290,13 @@ CREATE TABLE archived_copies (
   FOREIGN KEY (envelope_id) REFERENCES envelopes(envelope_id) ON DELETE CASCADE
 );
 
+-- src/platform: The areas' webhooks, as the delivering worker has them.
+CREATE TABLE area_webhooks (
+  area_id text NOT NULL,
+  url text NOT NULL,
+  PRIMARY KEY (area_id)
+);
+
 -- src/orders: The bank's departments that place orders.
 CREATE TABLE areas (
   area_id text NOT NULL,

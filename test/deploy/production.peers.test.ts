@@ -177,9 +177,9 @@ describe.skipIf(missing)(`a new installation (${missing ?? 'from the image'})`, 
     expect(await server.follow('Rehearsing a restore')).toContain('orders | 2\n');
   });
 
-  it('no order is lost when the database is destroyed and restored', async () => {
+  it('no order is lost when the database and the object store are destroyed and restored', async () => {
     await server.shell(
-      `kill -QUIT $(cat ${join(server.host.state, 'postgres.pid')}); rm -rf data/postgres/cluster`,
+      `kill -QUIT $(cat ${join(server.host.state, 'postgres.pid')}); rm -rf data/postgres/cluster data/lastro/store`,
     );
     await server.follow('Restoring');
     await expectWorkingDesk();
@@ -212,6 +212,7 @@ describe.skipIf(missing)(`an installation of ${previous} in use (${missing ?? 'f
     await expectOrdersToWaitForBackup(server);
     await expectMoreOrders(traffic);
 
+    await server.shell('cp deploy/compose.yaml deploy/defaults.env /srv/lastro', checkout);
     await server.follow('Upgrading');
 
     await expectOrdersToWaitForBackup(server);

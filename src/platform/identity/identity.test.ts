@@ -369,7 +369,7 @@ it.each<[object, JWTPayload]>([
 );
 
 it('accepts an access token into which the issuer copied the nonce claim of the sign-in', async () => {
-  const principal = await principalOf({ aud, azp: 'web', sub: uuid, nonce: 'n', scope: 'orders:read' });
+  const principal = await principalOf({ aud, azp: 'web', sub: uuid, scopes_filtered: true, nonce: 'n', scope: 'orders:read' });
   expect(hasScope(principal, 'orders:read')).toBe(true);
 });
 
@@ -414,5 +414,5 @@ it("a token without a client claim counts as a machine client's if the identity 
   const claims = { aud, sub: 'motor', scope: 'orders:read' };
   const principal = await principalOf(claims, { clients: { motor: { areas: ['CRD01'] } } });
   expect(principal).toMatchObject({ kind: 'system', scopes: new Set(['orders:read']) });
-  expect((await principalOf(claims)).scopes).toEqual(new Set(['orders:read']));
+  expect((await principalOf(claims)).scopes.size).toBe(0);
 });
