@@ -7,7 +7,7 @@ const timeoutMs = 10_000;
 
 /** Lastro's backups do not copy a bucket, so it must protect itself. */
 export const checkBucket = async (config: Config, url: string): Promise<Finding> => {
-  const { readBucketProtection } = await import('../../platform/store/bucket-protection.ts');
+  const { readBucketProtection } = await import('./bucket-protection.ts');
   const options = { region: config.AWS_REGION, endpoint: config.AWS_ENDPOINT_URL };
   const name = withoutCredentials(url);
 

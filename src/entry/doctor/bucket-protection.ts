@@ -1,7 +1,7 @@
 import { GetBucketReplicationCommand, GetBucketVersioningCommand, S3Client } from '@aws-sdk/client-s3';
-import { awsRequests } from '../proxy.ts';
-import type { S3Options } from './s3.ts';
-import { s3Location } from './s3-location.ts';
+import { awsRequests } from '../../platform/proxy.ts';
+import type { S3Options } from '../../platform/store/s3.ts';
+import { s3Location } from '../../platform/store/s3-location.ts';
 
 export type BucketProtection = { readonly isVersioned: boolean; readonly isReplicated: boolean };
 
