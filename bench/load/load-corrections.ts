@@ -69,7 +69,7 @@ if (values.compact) await lastro('table', 'compact', 'b.mov');
 
 const results: Record<'append' | 'replace' | 'delete', Measured[]> = { append: [], replace: [], delete: [] };
 for (let run = 0; run < runs; run++) {
-  results.append.push(await load(await writeDay(days + run)));
+  results.append.push(await load(await writeDay(days + run), '--append'));
   results.replace.push(await load(await writeDay(2 * run, 1), '--replace-by', 'dia'));
   results.delete.push(await lastro('table', 'delete', 'b.mov', '--where', `dia = '${dateOf(2 * run + 1)}'`));
 }

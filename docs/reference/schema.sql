@@ -1066,6 +1066,8 @@ CREATE TABLE loaded_files (
   replaced_by_choice boolean,
   column_ids integer[],
   ends_mid_row boolean,
+  bytes bigint,
+  data_files jsonb,
   PRIMARY KEY (seq)
 );
 CREATE INDEX loaded_files_table ON loaded_files USING btree (table_uuid, fingerprint);

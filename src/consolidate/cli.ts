@@ -37,13 +37,16 @@ const runOptions = (command: Command): Command =>
     .option('--domains <folder>', 'SQL models to refresh from the events')
     .option(
       '--schema <path>',
-      'quarantine events that break this JSON Schema, or a folder of TOPIC.schema.json',
+      'quarantine events that break this JSON Schema, or a folder of TOPIC.schema.json; the table remembers it',
     )
     .option('--wait-mb <megabytes>', 'defer input smaller than this to a later run', positiveOption)
     .option('--wait-minutes <minutes>', 'max time that --wait-mb may defer input', positiveOption, 60)
     .option('--batch-mb <megabytes>', 'max input size per commit', positiveOption)
     .option('--max-memory-mb <megabytes>', 'max memory of the process', positiveOption)
     .option('--max-batch-seconds <seconds>', 'max duration of a batch', positiveOption);
+
+/** `schema` is false for `--no-schema`. */
+type Flags = Omit<RunOptions, 'schema'> & { readonly schema?: string | false };
 
 const addConsolidate = (program: Command, context: CliContext): void => {
   const command = runOptions(
@@ -60,6 +63,13 @@ const addConsolidate = (program: Command, context: CliContext): void => {
       ]),
     )
     .option('--read-bin', "make an existing table load Kafka Connect's .bin files from now on")
+    .option('--no-schema', 'stop checking events against the schema that the table remembers')
+    .addOption(
+      new Option(
+        '--changed-files <kind>',
+        "whether a loaded file that has changed is a correction, which replaces that file's rows, or a new delivery; the table remembers it",
+      ).choices(['correction', 'delivery']),
+    )
     .option('--every <minutes>', 'repeat at this interval until interrupted', positiveOption)
     .addHelpText(
       'after',
@@ -74,11 +84,12 @@ Examples:
   lastro consolidate rollback run_01K…
 Exit codes: 0 success, 1 the run failed or another run has locked the table, 2 invalid usage.`,
     )
-    .action(async (source: string | undefined, options: RunOptions) => {
+    .action(async (source: string | undefined, { schema, ...options }: Flags) => {
       const { consolidateCommand, declaredOptions } = await import('./commands/consolidate.ts');
       const declared = Object.entries(declaredOptions(context, options.table));
       const omitted = declared.filter(([name]) => command.getOptionValueSource(name) !== 'cli');
-      const completed: RunOptions = { ...options, ...Object.fromEntries(omitted) };
+      const stated = schema === false ? { forgetsSchema: true } : { schema };
+      const completed: RunOptions = { ...options, ...stated, ...Object.fromEntries(omitted) };
 
       return consolidateCommand(context, source ?? completed.source, completed);
     });
@@ -123,7 +134,10 @@ const addRuns = (command: Command, context: CliContext): void => {
       'undo a run in one commit: its events, quarantine entries, SQL model rows and ledger entries',
     )
     .argument('<run>', 'run id')
-    .option('--domains <folder>', 'SQL models to recompute without the run')
+    .option(
+      '--domains <folder>',
+      "SQL models to recompute without the run (default: those of the table's entry or latest run)",
+    )
     .option('--dry-run', 'show what would be undone, and change nothing')
     .option(...jsonOption)
     .action(async (runId: string, _: unknown, child: Command) =>

@@ -235,22 +235,19 @@ describe('deduplication', () => {
     expect(await documents()).toEqual(['{"a":1}', '{"a":1}', '{"c":1}']);
   });
 
-  it('ingests only the new documents of a file that was overwritten, appended to or read half-written', async () => {
+  it('ingests only the new documents of a file that was appended to or read half-written', async () => {
     await fixture.put('same.json', '{"s":1}');
-    await fixture.put('other.json', '{"o":1}');
     await fixture.put('log.ndjson', '{"n":1}\n{"n":1}\n{"n":2}\n{"n":');
-    expect((await fixture.run()).summary).toMatchObject({ documents: 6, rows: 5, quarantined: 1 });
+    expect((await fixture.run()).summary).toMatchObject({ documents: 5, rows: 4, quarantined: 1 });
     await fixture.put('same.json', '{"s":1}', 5);
-    await fixture.put('other.json', '{"o":2}', 5);
     await fixture.put('log.ndjson', '{"n":1}\n{"n":1}\n{"n":2}\n{"n":3}\n{"n":1}\n', 5);
     const notices: string[] = [];
     const { summary } = await fixture.run({ report: { notice: (message) => notices.push(message) } });
-    expect(summary).toMatchObject({ files: 3, skipped: 1, documents: 6, rows: 3, duplicates: 3 });
-    expect(notices.join()).toContain('2 files were overwritten with different content');
-    expect(notices.join()).toMatch(/The earlier rows of \S+, \S+ stay.*lastro table delete/);
-    expect((await fixture.run()).summary).toMatchObject({ files: 3, skipped: 3, bytesIn: 0 });
+    expect(summary).toMatchObject({ files: 2, skipped: 1, documents: 5, rows: 2, duplicates: 3 });
+    expect(notices).toEqual([]);
+    expect((await fixture.run()).summary).toMatchObject({ files: 2, skipped: 2, bytesIn: 0 });
     expect(await documents()).toEqual(
-      ['{"s":1}', '{"o":1}', '{"o":2}', '{"n":1}', '{"n":1}', '{"n":1}', '{"n":2}', '{"n":3}'].sort(),
+      ['{"s":1}', '{"n":1}', '{"n":1}', '{"n":1}', '{"n":2}', '{"n":3}'].sort(),
     );
   });
 

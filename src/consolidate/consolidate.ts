@@ -40,9 +40,7 @@ export const planOnly = async (
 ): Promise<Plan> => {
   const readers = readersOf(deps, request);
   try {
-    const former = request.isDeclared
-      ? await formerSources(deps.pool, request.table, request.source.url)
-      : [];
+    const former = await formerSources(deps.pool, request.table, request.source.url);
     const rounds = await Array.fromAsync(
       planRun(
         deps,
@@ -82,9 +80,9 @@ export const consolidate = async (
   try {
     requireTransactions(lake, 'consolidation');
     const schemas = request.hasOwnSchema ? undefined : deps.schemas;
-    const declared = request.isDeclared
+    const details = request.isDeclared
       ? await declaredDetails(deps.pool, { table, source: source.url, schemas })
-      : undefined;
+      : { formerSources: await formerSources(deps.pool, table, source.url) };
     return await runUnderLease(
       { ...deps, signal },
       {
@@ -92,13 +90,13 @@ export const consolidate = async (
         subject: table,
         source: source.url,
         input,
-        details: declared,
+        details,
         onStart: async (tx, held) => {
           interval = await startDay(tx, { ...held, table, source: source.url });
         },
         onFailure: (tx, run, error) => failDay(tx, run, interval, error),
       },
-      (held) => runHeld(deps, { ...request, ...declared, readers, signal: held.signal }, held, interval),
+      (held) => runHeld(deps, { ...request, ...details, readers, signal: held.signal }, held, interval),
     );
   } finally {
     await readers.close();

@@ -55,7 +55,7 @@ it('a different file with the same name in the new source loses no event', async
   expect(await idsOf('e.month')).toBe('1 1 2 3');
 
   await project.write({ 'files/feb/vendas.jsonl': '{"id":1}\n{"id":3}\n{"id":2}\n' });
-  expect(await run('e.month', 'source: files/feb')).toContain('1 file was overwritten');
+  await run('e.month', 'source: files/feb');
   expect(await idsOf('e.month')).toBe('1 1 2 2 3');
 });
 
@@ -68,12 +68,12 @@ it('for another folder, the notice has the command that removes the earlier even
   expect(await idsOf('e.other')).toBe('5');
 });
 
-it('a folder that a command names is loaded whole, whatever other folders had', async () => {
+it('the files of a moved folder are also recognised if a command names it', async () => {
   await run('e.named', 'source: files/inbox');
   await project.write({ 'files/copy/b.jsonl': '{"id":3}\n' });
   await project.lastro('consolidate', `${project.config}/files/copy`, '--table', 'e.named');
 
-  expect(await idsOf('e.named')).toBe('1 3 3 two');
+  expect(await idsOf('e.named')).toBe('1 3 two');
 });
 
 it('a schema that is added or removed is reported once, and a plain replay takes the rejected events', async () => {

@@ -16,12 +16,12 @@ import type { EventSchemas } from './parsing/event-schemas.ts';
 import { pipeline } from './runs.ts';
 import { defaultPartitionBy } from './writing/tables.ts';
 
-/** The details of a run that follows its table's entry in `consolidations.yml`. */
-export type DeclaredDetails = {
-  readonly followsEntry: true;
-  /** The entry's earlier sources, the latest first. A file that was loaded from one of them is not loaded again. */
+export type RunDetails = {
+  /** Marks a run that follows its table's entry in `consolidations.yml`. Only such a run has `schemaHash`. */
+  readonly followsEntry?: true;
+  /** The table's earlier sources, the latest first. A file that was loaded from one of them is not loaded again. */
   readonly formerSources: readonly string[];
-  readonly schemaHash: string | null;
+  readonly schemaHash?: string | null;
 };
 
 /** A configuration folder in S3 has a new local path in every pass, and so has a source inside it. */
@@ -44,7 +44,7 @@ export const entryHadSchema = async (db: Db, table: string): Promise<boolean> =>
 
 export const formerSources = async (db: Db, table: string, source: string): Promise<string[]> => {
   const { rows } = await db.query<{ source: string }>(
-    `SELECT source FROM runs WHERE ${ofEntry} AND source <> $3 AND state <> 'rolled_back'
+    `SELECT source FROM runs WHERE kind = $1 AND subject = $2 AND source <> $3 AND state <> 'rolled_back'
      GROUP BY source ORDER BY max(seq) DESC LIMIT $4`,
     [pipeline, table, source, maxFormerSources],
   );
@@ -54,7 +54,7 @@ export const formerSources = async (db: Db, table: string, source: string): Prom
 export const declaredDetails = async (
   db: Db,
   { table, source, schemas }: { table: string; source: string; schemas: EventSchemas | undefined },
-): Promise<DeclaredDetails> => ({
+): Promise<RunDetails> => ({
   followsEntry: true,
   formerSources: await formerSources(db, table, source),
   schemaHash: schemas ? hash('sha256', JSON.stringify(schemas)).slice(0, 24) : null,

@@ -2,7 +2,9 @@
 import { autoCompactionProperty, ensureTable, setProperties, type Table } from '../lake/lake.ts';
 import { ExpectedError } from '../platform/errors.ts';
 import { formatProperty, type InputFormat, storedFormat } from './input-format.ts';
+import { schemaProperty } from './remembered.ts';
 import type { ConsolidateDeps, ConsolidateRequest } from './request.ts';
+import { changedFilesProperty } from './writing/changed-files.ts';
 import { defaultPartitionBy, eventColumns, quarantineColumns, quarantineTable } from './writing/tables.ts';
 
 /** A table without this property was created when `.bin` files were ignored, and its source may have unwanted ones. */
@@ -49,6 +51,17 @@ export const prepareTables = async (
   const format = await chooseFormat(pool, request, events);
   if (format && schemas)
     throw new ExpectedError(`--schema does not apply to the format ${format}; remove it`);
-  if (format && !storedFormat(events)) return setProperties(lake, name, { [formatProperty]: format });
-  return readBin && !readsBin(events) ? setProperties(lake, name, { [readBinProperty]: 'true' }) : events;
+
+  const stated = {
+    [formatProperty]: format,
+    [readBinProperty]: readBin ? 'true' : undefined,
+    [schemaProperty]: request.schemaPath,
+    [changedFilesProperty]: request.changedFiles,
+  };
+  const changes = Object.entries(stated).flatMap(([property, value]) =>
+    value === undefined || value === (events.metadata.properties[property] ?? null)
+      ? []
+      : [[property, value] as const],
+  );
+  return changes.length > 0 ? setProperties(lake, name, Object.fromEntries(changes)) : events;
 };

@@ -142,7 +142,7 @@ const attempt = async (
     const readAgain = rewrittenKeys(batch, reading);
     const deletion = readAgain.length > 0 && (await deletionAfter(deps.pool, run.table));
     const { counts } = await commitBatch(
-      deps,
+      { ...deps, session },
       { run, index, written, feedbackTopic: deps.feedbackTopic },
       async (tx, done) => {
         await screening.record(tx, run.table);
@@ -153,6 +153,11 @@ const attempt = async (
     );
 
     reportProblems(deps, reading, counts, keptRowsText(run, written.overwritten));
+    if (written.corrected.length > 0) {
+      deps.report?.notice?.(
+        `${plainCount(written.corrected.length, 'corrected file')} replaced ${nounFor(written.corrected.length, 'its', 'their')} earlier rows`,
+      );
+    }
     if (deletion) deps.report?.notice?.(readAgainText(readAgain, deletion));
     for (const notice of screening.notices()) deps.report?.notice?.(notice);
   } finally {
@@ -161,7 +166,7 @@ const attempt = async (
 };
 
 /**
- * Tells the user how to delete outdated rows after a source file is overwritten. Deleting every row of the old file
+ * Tells the user how to delete outdated rows after a Kafka file is overwritten. Deleting every row of the old file
  * automatically would lose data, because documents that did not change are not inserted again from the new file.
  */
 const keptRowsText = ({ table }: TableRun, keys: readonly string[]): string =>

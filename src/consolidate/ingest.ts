@@ -5,7 +5,7 @@ import { removeTasks, taskResults, workOnTasks } from '../platform/jobs/run-task
 import type { LeasedRun } from '../platform/jobs/runs.ts';
 import { type Tx, transaction } from '../platform/postgres/pool.ts';
 import { sumOf } from '../shared/sum.ts';
-import { applyPartitioning, type DeclaredDetails, editNotices } from './edits.ts';
+import { applyPartitioning, editNotices, type RunDetails } from './edits.ts';
 import { chooseFormat, prepareTables, readsBin } from './events-table.ts';
 import { emptySourceNotices, ignoredNotices } from './ignored-files.ts';
 import { type BatchTools, ingestBatch } from './ingest-batch.ts';
@@ -26,7 +26,7 @@ const logCompression = 10;
 
 export async function* planRun(
   { pool, limits, clock, report }: Pick<ConsolidateDeps, 'pool' | 'limits' | 'clock' | 'report'>,
-  request: ConsolidateRequest & Partial<DeclaredDetails>,
+  request: ConsolidateRequest & Partial<RunDetails>,
   readers: Readers,
   table: Table | null,
 ): AsyncGenerator<Round> {

@@ -43,14 +43,14 @@ describe('progress', () => {
     expect(written).toEqual(['\r\u001b[K', 'careful\n']);
   });
 
-  it('prints a progress line every five seconds when the output is not a terminal', () => {
+  it('prints a progress line every minute when the output is not a terminal', () => {
     const { written, progress, pass } = recorded(false);
     progress.planned(plan);
-    pass(4_000);
-    progress.progress(100, 2e5);
+    pass(59_000);
+    progress.progress(300, 6e5);
     pass(1_000);
-    progress.progress(100, 2e5);
-    expect(written.slice(1)).toEqual(['read 200 of 1,000 files, 40/s, 80.0 kB/s, 20 s left\n']);
+    progress.progress(600, 12e5);
+    expect(written.slice(1)).toEqual(['read 900 of 1,000 files, 15/s, 30.0 kB/s, 7 s left\n']);
     progress.end();
     expect(written).toHaveLength(2);
   });

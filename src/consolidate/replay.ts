@@ -15,8 +15,8 @@ import { type LeasedRun, trackRun } from '../platform/jobs/runs.ts';
 import { type Fence, withLease } from '../platform/ledger/leases.ts';
 import { openScreening } from '../platform/privacy/screening.ts';
 import type { ConsolidateDeps } from './consolidate.ts';
-import { changedDay } from './domains/events.ts';
 import { refreshDomains } from './domains/refresh.ts';
+import { appendTags } from './domains/wrapped-topics.ts';
 import { type InputFormat, storedFormat } from './input-format.ts';
 import type { Limits } from './limits.ts';
 import { parseObjectName } from './listing/object-name.ts';
@@ -56,6 +56,7 @@ type Piece = {
   readonly row: QuarantinedWithBytes;
   readonly bytes: Buffer;
   readonly documents: readonly PieceWithBytes[];
+  readonly wrappedTopics: readonly string[];
 };
 
 /**
@@ -149,8 +150,10 @@ const readPiece = (
         ...piece,
         bytes,
       }));
-  const fault = cut.map((piece) => piece.fault ?? check?.(row.topic, piece)).find(Boolean);
-  return fault ? { id: row.id, reason: fault.reason } : { row, bytes, documents: cut };
+  const wrappedTopics: string[] = [];
+  const onWrapped = (): void => void wrappedTopics.push(row.topic ?? '');
+  const fault = cut.map((piece) => piece.fault ?? check?.(row.topic, piece, onWrapped)).find(Boolean);
+  return fault ? { id: row.id, reason: fault.reason } : { row, bytes, documents: cut, wrappedTopics };
 };
 
 const commitPieces = async (
@@ -209,11 +212,12 @@ const commitPieces = async (
     bytesOut: written.reduce((sum, { bytes }) => sum + bytes, 0),
     dataFiles: written.length,
   };
+  const wrapped = pieces.flatMap(({ wrappedTopics }) => wrappedTopics);
   const request = { fence: run.fence, id: batchCommitId(run.runId, 0), runId: run.runId };
   return commit(
     { lake, pool },
     request,
-    [{ table: run.table, append: written, ...changedDay(run.at) }],
+    [{ table: run.table, append: written, ...appendTags(table, run.at, wrapped) }],
     async (tx, { snapshots }) => {
       await tx.query(
         'INSERT INTO consolidate_replays (quarantine_id, table_name, run_id) SELECT unnest($1::text[]), $2, $3',

@@ -2,7 +2,7 @@
 import type { PartitionBy } from '../lake/lake.ts';
 import type { Assistance } from '../platform/jobs/run-tasks.ts';
 import type { BuiltDomain } from './domains/refresh.ts';
-import type { DeclaredDetails } from './edits.ts';
+import type { RunDetails } from './edits.ts';
 import type { BatchDeps } from './ingest-batch.ts';
 import type { InputFormat } from './input-format.ts';
 import type { Source } from './listing/source.ts';
@@ -24,6 +24,10 @@ export type ConsolidateRequest = {
   readonly isDeclared?: boolean;
   /** Whether a command gave the run a schema, although the table's entry has none. */
   readonly hasOwnSchema?: boolean;
+  /** The path of the schemas that the table remembers from now on, or null for none. Default: unchanged. */
+  readonly schemaPath?: string | null | undefined;
+  /** What a loaded file that has changed is. Default: the answer that the table remembers. */
+  readonly changedFiles?: 'correction' | 'delivery' | undefined;
   /** The partitioning of new files. Default: the table's, or day(ingested_at) for a new table. */
   readonly partitionBy?: readonly PartitionBy[];
   /** Makes an existing table read Kafka Connect's `.bin` files from now on, as a new one does. */
@@ -52,7 +56,7 @@ export type Consolidated = {
   readonly notices: readonly string[];
   /** Number of files that could not be read. */
   readonly unread: number;
-  /** Number of files that were read again, because their content changed. */
+  /** Number of Kafka files that were read again, because their content changed. */
   readonly overwritten: number;
   /** Number of the source's files of deleted keys, which are never loaded. */
   readonly tombstones: number;
@@ -61,4 +65,4 @@ export type Consolidated = {
 };
 
 export type HeldRequest = ConsolidateRequest &
-  Partial<DeclaredDetails> & { readonly signal: AbortSignal; readonly readers: Readers };
+  Partial<RunDetails> & { readonly signal: AbortSignal; readonly readers: Readers };

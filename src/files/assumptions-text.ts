@@ -80,10 +80,9 @@ const totalTexts = (checks: readonly TotalCheck[]): string[] => {
  * Returns one message line for each totals row of a file that was compared with the data rows, and for each
  * note from the file's parser.
  */
-export const checkedTexts = ({ totals = [], notes = [], sheets = [] }: Assumptions): string[] => [
+export const checkedTexts = ({ totals = [], notes = [] }: Assumptions): string[] => [
   ...totalTexts(tellingChecks(totals)),
   ...notes,
-  ...(sheets.length > 1 ? ['--sheet NAME reads another sheet'] : []),
 ];
 
 /**

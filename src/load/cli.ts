@@ -5,7 +5,7 @@ import type { RegisterCommands } from '../platform/cli/context.ts';
 import { effect } from '../platform/cli/effects.ts';
 import { jsonOption } from '../platform/cli/json-option.ts';
 import { listOption, repeatedListOption } from '../platform/cli/list-option.ts';
-import { integerOption } from '../platform/cli/numbers.ts';
+import { integerOption, percentOption } from '../platform/cli/numbers.ts';
 import { acceptsOut } from '../platform/cli/output-option.ts';
 import { readersOption } from '../platform/cli/readers-option.ts';
 import type { LoadFlags } from './commands/load.ts';
@@ -21,8 +21,6 @@ const assignment = (text: string, before: Record<string, string> = {}): Record<s
   return { ...before, [text.slice(0, at).trim()]: text.slice(at + 1) };
 };
 
-const percentage = (text: string): number => integerOption(0, 100)(text.replace(/%$/, ''));
-
 /** `lastro load`: loads files or a database's rows into a lake table. */
 export const register: RegisterCommands = (program, context) => {
   const load = effect(program.command('load'), 'writes-tables', {
@@ -37,7 +35,19 @@ export const register: RegisterCommands = (program, context) => {
       `files (${dataExtensions.join(', ')} or fixed-width; also in gzip and zip), folders, patterns, s3://…, postgres://…, mysql://… or - for standard input`,
     )
     .option('--table <namespace.name>', 'the table to load into; created if it does not exist')
-    .option('--replace', "replace the table's rows instead of appending")
+    .addOption(
+      new Option(
+        '--append',
+        "add the rows; without this, --replace, --replace-by or --key, a load takes the table's mode",
+      ).conflicts(['replace', 'replaceBy', 'key']),
+    )
+    .addOption(
+      new Option(
+        '--changed-files <kind>',
+        "in an append, whether a loaded file that has changed is a correction, which replaces that file's rows, or a new delivery; the table remembers it",
+      ).choices(['correction', 'delivery']),
+    )
+    .option('--replace', "replace all of the table's rows")
     .addOption(
       new Option(
         '--replace-by <columns>',
@@ -48,8 +58,8 @@ export const register: RegisterCommands = (program, context) => {
     )
     .option(
       '--max-shrink <percent>',
-      'with --replace or --replace-by, hold back a table or day that would lose more than this share of its rows, such as 50%',
-      percentage,
+      'hold back a replaced table, day or file that would lose more than this share of its rows (default: 50%)',
+      percentOption,
     )
     .option(
       '--key <columns>',
@@ -59,7 +69,7 @@ export const register: RegisterCommands = (program, context) => {
     .addOption(
       new Option(
         '--precedence <rule>',
-        "with --key, which of a folder's files wins a key: the later name (default), or the later arrival; the table remembers it",
+        "with --key, which of a folder's files wins a key: the later name, or the later arrival; the table remembers it",
       ).choices(['name', 'arrival']),
     )
     .option('--dry-run', 'read and check everything, show a preview, and change nothing')
@@ -102,11 +112,11 @@ export const register: RegisterCommands = (program, context) => {
     .option('--constant <column=value>', 'add a column with this value; repeatable', assignment)
     .option(
       '--evolve',
-      'accept a file that adds columns and also omits existing ones, and widen the types of a table from 0.3.0',
+      'accept a file that lacks columns of the table, and widen the types of a table from 0.3.0',
     )
     .option(
       '--max-quarantined <rows>',
-      "fail if more than this many rows are invalid (default: half of a file's rows)",
+      "fail if more than this many rows are invalid (default: 5% of a file's rows, or three)",
       integerOption(0),
     )
     .option('--ignore-totals', 'load the rows of a file whose total disagrees with them')
@@ -125,6 +135,10 @@ export const register: RegisterCommands = (program, context) => {
     .option(...checkOption)
     .option(...jsonOption);
   addReaderOptions(load)
+    .option('--no-hidden-rows', 'leave out the rows that a sheet hides or filters out')
+    .addOption(
+      new Option('--all-sheets', 'read every sheet that has the header of the open one').conflicts('sheet'),
+    )
     .addHelpText(
       'after',
       `

@@ -6,6 +6,9 @@ import type { Db, Tx } from '../platform/postgres/pool.ts';
 /** The name that loads use as their run kind, ledger pipeline and table owner. */
 export const loadKind = 'load';
 
+/** A fingerprint begins with this many characters of the content's SHA-256. */
+export const hashLength = 64;
+
 /** The column values that all rows of a file share, such as a date from its name; see `replacing/file-values.ts`. */
 export type FileValues = Readonly<Record<string, string | null>>;
 
@@ -21,6 +24,10 @@ export type LoadedFile = {
   readonly columnIds: readonly number[] | null;
   /** Whether the last row had no line ending and was quarantined. Null if not recorded. */
   readonly endsMidRow: boolean | null;
+  /** The file's size. Null if not recorded. */
+  readonly bytes: number | null;
+  /** The names of the data files that were written with its rows, and no others. Null if unknown. */
+  readonly dataFiles: readonly string[] | null;
   readonly runId: string;
   /**
    * The time zone in which the source database evaluated the view or query. `none` if the source was an ordinary
@@ -40,6 +47,10 @@ export type RecordedFile = LoadedFile & {
   readonly isReplacedByChoice: boolean | null;
 };
 
+/** Returns what follows the content's hash in a workbook's fingerprint: each sheet counts as a separate file. */
+export const sheetIn = ({ fingerprint }: Pick<LoadedFile, 'fingerprint'>): string =>
+  fingerprint.slice(hashLength).split('\n')[0] ?? '';
+
 /** Returns every path at which a loaded file's content was seen. */
 export const pathsOf = ({ name, copies }: Pick<LoadedFile, 'name' | 'copies'>): string[] => [
   name,
@@ -50,7 +61,7 @@ export const pathsOf = ({ name, copies }: Pick<LoadedFile, 'name' | 'copies'>): 
 export const recordedFiles = async (db: Db, { metadata }: Table): Promise<RecordedFile[]> => {
   const { rows } = await db.query<RecordedFile>(
     `SELECT seq, file_values AS "values", copies, column_ids AS "columnIds", ends_mid_row AS "endsMidRow",
-       replaced_by AS "replacedBy", replaced_by_choice AS "isReplacedByChoice",
+       bytes::float8, data_files AS "dataFiles", replaced_by AS "replacedBy", replaced_by_choice AS "isReplacedByChoice",
        fingerprint, name, run_id AS "runId", snapshot_id AS "snapshotId", source_zone AS "sourceZone",
        (SELECT snapshot_id FROM loaded_files r WHERE r.run_id = f.replaced_by LIMIT 1) AS "replacedIn"
      FROM loaded_files f WHERE table_uuid = $1 ORDER BY seq`,
@@ -127,10 +138,10 @@ export const recordFiles = async (
     ],
   );
   await tx.query(
-    `INSERT INTO loaded_files (table_uuid, run_id, snapshot_id, fingerprint, name, source_zone, file_values, column_ids, ends_mid_row)
-     SELECT $1, $2, $3, fingerprint, name, zone, file_values, string_to_array(ids, ',')::int[], ends_mid_row
-     FROM unnest($4::text[], $5::text[], $6::text[], $7::jsonb[], $8::text[], $9::boolean[])
-       f (fingerprint, name, zone, file_values, ids, ends_mid_row)`,
+    `INSERT INTO loaded_files (table_uuid, run_id, snapshot_id, fingerprint, name, source_zone, file_values, column_ids, ends_mid_row, bytes, data_files)
+     SELECT $1, $2, $3, fingerprint, name, zone, file_values, string_to_array(ids, ',')::int[], ends_mid_row, bytes, data_files
+     FROM unnest($4::text[], $5::text[], $6::text[], $7::jsonb[], $8::text[], $9::boolean[], $10::bigint[], $11::jsonb[])
+       f (fingerprint, name, zone, file_values, ids, ends_mid_row, bytes, data_files)`,
     [
       uuid,
       runId,
@@ -141,6 +152,8 @@ export const recordFiles = async (
       files.map(({ values }) => JSON.stringify(values)),
       files.map(({ columnIds }) => columnIds?.join() ?? null),
       files.map(({ endsMidRow }) => endsMidRow),
+      files.map(({ bytes }) => bytes),
+      files.map(({ dataFiles }) => dataFiles && JSON.stringify(dataFiles)),
     ],
   );
 };

@@ -248,6 +248,7 @@ describe('replacing and upserting loads', () => {
     const second = await t.load(
       await t.file('k2.csv', 'id,n\n2,5\n3,6\n,7\n3,8\n4,9\n'),
       'b.keyed',
+      '--evolve',
       '--key',
       'id',
     );

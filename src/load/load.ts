@@ -12,11 +12,12 @@ import { markIncomplete } from '../platform/jobs/outcomes/outcome.ts';
 import { type LeasedRun, runUnderLease } from '../platform/jobs/runs.ts';
 import { openScreening } from '../platform/privacy/screening.ts';
 import { counted } from '../shared/wording/counted.ts';
-import { checkDeliveries, type Delivered, describeDelivered } from './deliveries.ts';
+import { checkCompleteness } from './completeness/check.ts';
+import { type Delivered, describeDelivered } from './completeness/deliveries.ts';
 import { rememberPrecedence } from './inputs/precedence.ts';
 import { findColumn } from './inputs/schema.ts';
 import { loadKind } from './journal.ts';
-import { noteDuplicateKeys } from './notices/duplicate-keys.ts';
+import { memoryProperties, withMemory } from './memory.ts';
 import {
   addPersonal,
   noteLinkChanges,
@@ -35,6 +36,7 @@ import {
   selectFiles,
 } from './reading.ts';
 import { recordCopies } from './replacing/copies.ts';
+import { withoutDamaged } from './replacing/damaged.ts';
 import { BrokenDeliveryError, type HeldBack, heldBackText } from './replacing/held-back.ts';
 import type { LoadDeps, LoadRequest } from './request.ts';
 import { openLoadSession } from './session.ts';
@@ -45,10 +47,11 @@ import { summaryOf } from './summarise.ts';
 import type { LoadSummary } from './summary.ts';
 import type { Work } from './work.ts';
 import { planOf, writeAndCommit } from './write.ts';
-import { applyReaders, keptReadersNotices, readersText } from './writing/readers.ts';
+import { applyReaders, readersText } from './writing/readers.ts';
 import type { Part } from './writing/relations.ts';
 import { retypedRows } from './writing/retype.ts';
 import { countTargetRows, dropIfNeverWritten, findTarget } from './writing/target.ts';
+import { winningKeys } from './writing/upsert.ts';
 
 export { forgetLoadedFiles } from './journal.ts';
 export type { LoadDeps, LoadRequest } from './request.ts';
@@ -58,9 +61,20 @@ export { quarantinedDateSql } from './writing/quarantined-dates.ts';
 
 const previewRows = 10;
 
+/** A Parquet file's damaged pages show only when they are read, as an error that names no file. */
+const blameDamagedFile = async (work: Work, selection: Selection, error: unknown): Promise<never> => {
+  const isUnexplained = !(error instanceof ExpectedError || error instanceof BrokenDeliveryError);
+  if (isUnexplained && !work.signal.aborted) {
+    await withoutDamaged(work.request, selection, async (file) => {
+      if ('format' in file) await checkTypedFile(work.session, file);
+    });
+  }
+  throw error;
+};
+
 const withWork = async <Result>(
   deps: LoadDeps,
-  request: LoadRequest,
+  given: LoadRequest,
   run: Pick<LeasedRun, 'signal' | 'progress'> & Pick<Work, 'runId'>,
   act: (work: Work, selection: Selection) => Promise<Result>,
 ): Promise<Result> => {
@@ -68,7 +82,8 @@ const withWork = async <Result>(
     run.progress(progress);
     deps.onProgress?.(name, progress);
   });
-  const target = await findTarget(deps, request);
+  const target = await findTarget(deps, given);
+  const request = withMemory(given, target.memory);
   await using session = await openLoadSession(deps, run.signal, onPercent);
   const { signal, runId } = run;
   const startWork = async (notices: readonly string[]): Promise<Work> => ({
@@ -86,17 +101,11 @@ const withWork = async <Result>(
   while (true) {
     const selection = await selectFiles(work, fetched, heldBack);
     try {
-      return await act(work, selection);
+      return await act(work, selection).catch((error: unknown) => blameDamagedFile(work, selection, error));
     } catch (error) {
-      if (error instanceof BrokenDeliveryError) {
-        heldBack.push(...error.heldBack);
-        work = await startWork(fetchNotices);
-        continue;
-      }
-
-      if (error instanceof ExpectedError || signal.aborted) throw error;
-      for (const file of selection.fresh) if ('format' in file) await checkTypedFile(session, file);
-      throw error;
+      if (!(error instanceof BrokenDeliveryError)) throw error;
+      heldBack.push(...error.heldBack);
+      work = await startWork(fetchNotices);
     }
   }
 };
@@ -139,15 +148,15 @@ export const previewLoad = (deps: LoadDeps, request: LoadRequest): Promise<LoadS
         if (parts.length === 1) await noteUndeclared(work, part.rows, present);
       }
 
-      const checked = await checkDeliveries(work, selection, reading, delivered);
-      await noteDuplicateKeys(work, parts);
+      await checkCompleteness(work, selection, reading, delivered);
+      if (schema.key.length > 0) await winningKeys(work, { ...selection, parts }, schema.key);
       if (reading.oldRows?.counts.some((count) => count > 0)) {
         // Imported only here, to keep the start of an ordinary load short.
         const { followerLines, followersOf } = await import('../publish/publish.ts');
         work.notices.push(...followerLines(await followersOf(deps.pool, request.table)));
       }
       work.notices.push(...work.screening.notices());
-      const files = checked.map(({ file }) => file);
+      const files = delivered.map(({ file }) => file);
       const summary = await withUnmaskedColumns(work, summaryOf(work, selection, reading, files));
       return { ...summary, ...(request.replace && { rowsBefore: await countTargetRows(work) }), preview };
     },
@@ -196,9 +205,12 @@ const loadNothing = async (asked: Work, selection: Selection, run: LeasedRun): P
     }
     noteLinkChanges(work, before);
   }
-  if (request.key) await declareKey(work, request.key);
+  if (request.key && !request.isModeInherited) await declareKey(work, request.key);
   await rememberPrecedence(work);
-  notices.push(...(await keptReadersNotices(work)));
+  if (request.changedFiles !== work.target.memory.changedFiles) {
+    const memory = { ...work.target.memory, changedFiles: request.changedFiles };
+    await setProperties(deps.lake, request.table, memoryProperties(memory));
+  }
   if (request.readers && (await applyReaders(deps, request, run.fence)))
     notices.push(`changed the readers of ${request.table} to ${readersText(request.readers)}`);
 

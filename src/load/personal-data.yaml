@@ -11,4 +11,4 @@
     ground: Legítimo interesse (LGPD, art. 7º, IX)
     retention: Sem prazo
   tables:
-    loaded_files: { redacted: name file_values copies, plain: table_uuid fingerprint run_id snapshot_id replaced_by source_zone }
+    loaded_files: { redacted: name file_values copies, plain: table_uuid fingerprint run_id snapshot_id replaced_by source_zone data_files }

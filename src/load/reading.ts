@@ -1,29 +1,37 @@
-import { stat } from 'node:fs/promises';
-import { requireOneTable, type StageRowsOptions } from '../files/files.ts';
+import { type InspectOptions, requireOneTable, type StageRowsOptions } from '../files/files.ts';
 import { uuidNotices } from '../platform/columns/glue-notice.ts';
 import { allRows, type DuckSession } from '../platform/duckdb/session.ts';
 import { ExpectedError } from '../platform/errors.ts';
 import { FileError } from '../platform/io/file-error.ts';
-import { describeInput, type Input, type SourceFile } from './inputs/input.ts';
+import { countLoadedLines, earlierVersions } from './changed-files/earlier-version.ts';
+import { asExtension, asNewVersion } from './changed-files/new-version.ts';
+import { refuseSuccessors } from './changed-files/successors.ts';
+import { describeInput, hasLines, type Input, type SourceFile } from './inputs/input.ts';
 import { learnFrom, withTypes } from './inputs/learn.ts';
 import { withPartitions } from './inputs/partitions.ts';
 import { selectKeyed, type UnchangedFiles } from './inputs/precedence.ts';
 import { planRenames, renameNotices, withRenames } from './inputs/renames.ts';
 import { type Repeated, splitRepeated } from './inputs/repeated.ts';
 import { planSchema, type Schema, zoneIn } from './inputs/schema.ts';
-import { earlierFileNotices, readAgainNotices } from './notices/earlier-files.ts';
+import { eachSheet } from './inputs/sheets.ts';
+import { requireMode } from './memory.ts';
 import { followRecipe, namerOf, readableType } from './recipe/follow.ts';
 import { followedNotices, optionsFor, withOptions } from './recipe/options.ts';
 import { originOf } from './recipe/origin.ts';
 import type { Recipe } from './recipe/recipe.ts';
+import { isBlank, isDispensable, withoutDamaged } from './replacing/damaged.ts';
 import { fingerprintSuffix } from './replacing/file-values.ts';
-import { BrokenDeliveryError, type HeldBack } from './replacing/held-back.ts';
+import type { HeldBack } from './replacing/held-back.ts';
+import { readAgainNotices } from './replacing/notices.ts';
 import { findOldRows, type OldRows } from './replacing/old-rows.ts';
 import { withoutOutdated } from './replacing/outdated.ts';
 import { type Replacement, requireValues, selectReplacing } from './replacing/select.ts';
 import { copyFromDatabase } from './sources/copy-database.ts';
+import { isDamage } from './sources/damage.ts';
+import type { DatabaseFile } from './sources/database.ts';
 import { exportNotices, fetchDynamoDbExport } from './sources/dynamodb-export.ts';
-import { filesOf, hashOf, recordedName, versionOf } from './sources/files.ts';
+import { filesOf, hashOf, type ListedFile, recordedName, versionOf } from './sources/files.ts';
+import { modeOf } from './summary.ts';
 import type { Work } from './work.ts';
 import { withoutErased } from './writing/erased-rows.ts';
 import { openOverlapFilter } from './writing/overlap.ts';
@@ -48,54 +56,94 @@ type Fetched = {
   readonly recipe: Recipe;
 };
 
+/** Leaves out a folder's empty files. One that would replace its earlier rows is damaged instead. */
+const withoutBlank = async (
+  { request, target }: Work,
+  listed: readonly (ListedFile | DatabaseFile)[],
+): Promise<(ListedFile | DatabaseFile)[]> => {
+  const replaceable = new Set(request.replaceBy ? target.loaded.map(({ name }) => name) : []);
+  const files: (ListedFile | DatabaseFile)[] = [];
+
+  for (const file of listed) {
+    if (!('format' in file) || !isDispensable(request, file) || !(await isBlank(file))) {
+      files.push(file);
+    } else if (replaceable.has(recordedName(file.name))) {
+      files.push({ ...file, damage: new FileError('damaged', file, 'the file is empty') });
+    }
+  }
+  return files;
+};
+
+/** Returns a file once for each sheet that the load reads, or else once, with its options and fingerprint. */
+const identify = async (
+  work: Work,
+  recipe: Recipe,
+  file: ListedFile | DatabaseFile,
+): Promise<SourceFile[]> => {
+  const { request, target, signal, runId } = work;
+  const stated = request.reader ?? {};
+  const origin = originOf(recipe, request, file.name, runId);
+  const hash = await hashOf(file.path, signal);
+
+  const readWith = (reader: InspectOptions): SourceFile => {
+    const sheet = 'format' in file && file.format.hasSheets ? reader.sheet : undefined;
+    const content = hash + (sheet === undefined ? '' : `/${sheet}`);
+    // A file that was loaded before the table had added columns (from file names or constants) has no suffix
+    // in its fingerprint, and must still count as loaded.
+    const isKnown = target.loaded.some(
+      (one) => one.fingerprint === content && recordedName(one.name) === recordedName(file.name),
+    );
+    return { ...file, origin, reader, fingerprint: isKnown ? content : content + fingerprintSuffix(origin) };
+  };
+  if ('fields' in file || file.damage) return [readWith(stated)];
+
+  try {
+    const reader = await optionsFor(file, recipe, stated);
+    const { fingerprint } = readWith(reader);
+    const isLoaded = !request.replace && target.loaded.some((one) => one.fingerprint === fingerprint);
+    return (await eachSheet(work, recipe, file, { reader, isLoaded })).map(readWith);
+  } catch (damage) {
+    if (!isDamage(damage)) throw damage;
+    return [{ ...readWith(stated), damage }];
+  }
+};
+
 /** Downloads and unpacks the sources, and fingerprints their files. */
 export const fetchFiles = async (work: Work): Promise<Fetched> => {
-  const { deps, request, target, session, signal, runId, notices, step } = work;
+  const { deps, request, target, session, signal, notices, step } = work;
   const { from, reader: stated = {} } = request;
   const scratch = {
     ...deps,
     folder: session.folder,
     member: stated.member ?? target.recipe.member,
     isRemembered: stated.member === undefined,
+    listsDamaged: !request.replace,
     signal,
     notice: (text: string) => void notices.push(text),
   };
   step('fetching');
-  const found = [];
+  const listed: (ListedFile | DatabaseFile)[] = [];
   if ('url' in from)
-    found.push(await copyFromDatabase(scratch, from, { loaded: target.loaded, replace: request.replace }));
-  else if (request.format) for (const source of from) found.push(await fetchDynamoDbExport(scratch, source));
-  else for (const source of from) found.push(...(await filesOf(scratch, source)));
-  notices.push(...exportNotices(found));
+    listed.push(await copyFromDatabase(scratch, from, { loaded: target.loaded, replace: request.replace }));
+  else if (request.format) for (const source of from) listed.push(await fetchDynamoDbExport(scratch, source));
+  else for (const source of from) listed.push(...(await filesOf(scratch, source)));
+  notices.push(...exportNotices(listed));
+  const found = await withoutBlank(work, listed);
   const files: (SourceFile & { version: string })[] = [];
   const partitioned = await withPartitions(
     work,
-    found.filter((file) => 'format' in file),
+    found.filter((file): file is ListedFile => 'format' in file && !file.damage),
   );
   let recipe = partitioned;
   notices.push(...followedNotices(recipe, stated));
   for (const file of found) {
     step(`checking ${file.name}`, { done: files.length, total: found.length, unit: 'files' });
     const version = await versionOf(file.path);
-    const origin = originOf(partitioned, request, file.name, runId);
-    const reader = 'fields' in file ? stated : await optionsFor(file, recipe, stated);
-    const sheet = 'format' in file && file.format.hasSheets ? reader.sheet : undefined;
-    recipe = withOptions(recipe, {}, sheet);
+    const sheets = await identify(work, recipe, file);
+    files.push(...sheets.map((each) => ({ ...each, version })));
 
-    // Each sheet counts as a separate file.
-    const content = (await hashOf(file.path, signal)) + (sheet === undefined ? '' : `/${sheet}`);
-    // A file that was loaded before the table had added columns (from file names or constants) has no suffix
-    // in its fingerprint, and must still count as loaded.
-    const isKnown = target.loaded.some(
-      (one) => one.fingerprint === content && recordedName(one.name) === recordedName(file.name),
-    );
-    files.push({
-      ...file,
-      version,
-      origin,
-      reader,
-      fingerprint: isKnown ? content : content + fingerprintSuffix(origin),
-    });
+    const hasSheets = 'format' in file && file.format.hasSheets;
+    recipe = withOptions(recipe, {}, hasSheets ? sheets[0]?.reader.sheet : undefined);
   }
   return { files, recipe: partitioned };
 };
@@ -106,21 +154,18 @@ export const selectFiles = async (
   { files, recipe }: Fetched,
   heldBack: readonly HeldBack[],
 ): Promise<Selection> => {
-  const { request, target, notices } = work;
-  const { current, skipped } = withoutOutdated(work, files);
+  const { request, target } = work;
+  const heldNames = new Set(request.replaceBy ? [] : heldBack.flatMap((each) => each.files));
+  const { current, skipped } = withoutOutdated(
+    work,
+    files.filter(({ name }) => !heldNames.has(name)),
+  );
   const keyed = request.key && (await selectKeyed(work, recipe, current));
   const { fresh, repeated, replacement } = request.replaceBy
     ? selectReplacing(work, recipe, current, heldBack)
     : { ...(keyed ?? splitRepeated(request, target.loaded, current)), replacement: undefined };
-  const selected = { recipe, files, fresh, replacement };
-  notices.push(...(await earlierFileNotices(work, selected)));
-
-  const appends = !request.replace && !request.replaceBy && !request.key;
-  if (request.format && appends && fresh.length > 0 && target.loaded.length > 0) {
-    notices.push(
-      'a full export repeats the items of earlier ones, whose rows stay; to keep only this one, load it with --replace',
-    );
-  }
+  if (fresh.length > 0) requireMode(request, target.memory);
+  if (modeOf(request) === 'append' && !request.force) await refuseSuccessors(work, recipe, { files, fresh });
 
   const checkUnchanged = async (): Promise<void> => {
     for (const { name, path, version } of fresh)
@@ -178,41 +223,27 @@ export type Reading = {
 };
 
 const inspectFile = async (work: Work, recipe: Recipe, file: SourceFile): Promise<Input> => {
+  if (file.damage) throw file.damage;
+
   const input = await describeInput(work.session, file, readingOptions(work, recipe, file, 'inspecting'));
   if (input.columns.length === input.file.origin.length)
     throw new FileError('header', file, 'the file is empty');
   return input;
 };
 
-const groupsWithBlank = ({ groups }: Replacement, blank: ReadonlySet<SourceFile>): HeldBack[] =>
-  groups.flatMap(({ values, files }) => {
-    const file = files.find((each) => blank.has(each));
-    return file
-      ? [{ values, files: files.map(({ name }) => name), reason: `${file.name} has zero bytes` }]
-      : [];
-  });
-
 /** Decides the table's columns from all rows of the files. Nothing is written. @throws ExpectedError */
 export const inspectFiles = async (work: Work, selection: Selection): Promise<Reading> => {
   const { request, target, notices } = work;
-  const blank = new Set<SourceFile>();
   const inputs: Reading['inputs'][number][] = [];
   const contradictions = new Set<string>();
   const { replacement } = selection;
   let { recipe } = selection;
-  for (const file of selection.fresh) {
-    const input = await inspectFile(work, recipe, file).catch(async (error: unknown) => {
-      const isBlank = replacement && error instanceof FileError && (await stat(file.path)).size === 0;
-      if (!isBlank) throw error;
-      blank.add(file);
-    });
-    if (!input) continue;
-
+  await withoutDamaged(request, selection, async (file) => {
+    const input = await inspectFile(work, recipe, file);
     if (replacement) requireValues(input.file, replacement.columns);
     inputs.push({ input, recipe });
     recipe = learnFrom(recipe, input, request.reader ?? {}, contradictions);
-  }
-  if (replacement && blank.size > 0) throw new BrokenDeliveryError(groupsWithBlank(replacement, blank));
+  });
 
   // With `--rename`, the members of an archive differ on purpose. `planSchema` still compares their columns.
   if (!request.evolve && !request.rename)
@@ -254,15 +285,23 @@ export const zoneOf = ({ request }: Work, { recipe, schema }: Reading, name: str
 export async function* readParts(work: Work, reading: Reading): AsyncGenerator<Part> {
   const withoutOverlap = openOverlapFilter(work, reading.oldRows?.condition.sql);
   const upserted: Part[] = [];
+  const earlierOf = earlierVersions(work);
 
   for (const { input, recipe } of reading.inputs) {
+    const earlier = earlierOf(input.file);
+    const afterLine =
+      earlier && hasLines(input) ? await countLoadedLines(work, input.file, earlier) : undefined;
     const part = await partOf(work, input, reading.schema, {
       ...readingOptions(work, recipe, input.file, 'reading'),
       zoneOf: (name) => zoneOf(work, reading, name),
+      afterLine,
     });
     const screened = await withoutErased(work, reading.schema, part, upserted);
     if (work.request.key) upserted.push(screened);
-    yield await withoutOverlap(screened);
+
+    if (!earlier) yield await withoutOverlap(screened);
+    else if (afterLine) yield asExtension(screened, earlier);
+    else yield await asNewVersion(work, reading.schema, screened, earlier);
   }
 }
 

@@ -28,6 +28,14 @@ export type LoadRequest = OriginOptions & {
   /** Each source is the folder of a DynamoDB export. Default: each file's format is detected. */
   readonly format?: 'dynamodb';
   readonly table: string;
+  /** Add the rows. Without this or another mode, the load takes the table's; see memory.ts. */
+  readonly append?: boolean;
+  /** Set once the load has taken its table's mode. */
+  readonly isModeInherited?: boolean;
+  /** In an append, what a loaded file is if it has changed and not only grown. Default: the table's answer. */
+  readonly changedFiles?: 'correction' | 'delivery' | undefined;
+  /** Read every sheet that has the header of the open one. */
+  readonly allSheets?: boolean;
   /** Replace the table's rows instead of appending. */
   readonly replace?: boolean;
   /** Replace the rows that have the same values in these columns. */
@@ -38,7 +46,7 @@ export type LoadRequest = OriginOptions & {
    * Replace the rows that have the input's values in these columns, which come from file names, folders or constants.
    */
   readonly replaceBy?: readonly string[];
-  /** Hold back a replaced table, day or partition that would lose more than this percentage of its rows. */
+  /** Hold back a replaced table, day or partition that would lose more than this percentage of its rows. Default: 50. */
   readonly maxShrink?: number;
   /** Maps a column's old title to its new one. Files with either title fill the same column. */
   readonly rename?: Readonly<Record<string, string>>;
@@ -47,13 +55,13 @@ export type LoadRequest = OriginOptions & {
   /** Whether to add columns for `name=value` folders. Default: only to a new table. */
   readonly partitions?: boolean;
   /**
-   * Accept a file that has new columns and lacks existing ones, and widen the column types of a table that
+   * Accept a file that lacks columns of the table, and widen the column types of a table that
    * has no stored recipe.
    */
   readonly evolve?: boolean;
   /** Load files even if they were loaded before or would be held back, and let `replace` empty the table. */
   readonly force?: boolean;
-  /** Fail the load if more rows than this would be quarantined. Default: half of a file's rows. */
+  /** Fail the load if more rows than this would be quarantined. Default: see `maxRejected`. */
   readonly maxQuarantined?: number;
   /** Load a file even if its totals line disagrees with its rows. */
   readonly ignoreTotals?: boolean;

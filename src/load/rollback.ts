@@ -16,6 +16,7 @@ import { type Fence, withLease } from '../platform/ledger/leases.ts';
 import { deleteAdvice } from './changes/delete-advice.ts';
 import { planUndo } from './changes/undo.ts';
 import { fileHistory, loadKind, recordRollback } from './journal.ts';
+import { memoryProperty } from './memory.ts';
 import type { LoadDeps } from './request.ts';
 import { quarantineOf } from './writing/quarantine.ts';
 
@@ -29,20 +30,24 @@ export type RolledBack = {
   readonly dryRun?: true;
 };
 
-const recipeChange = z.object({ before: z.string(), after: z.string() });
+const propertyChange = z.object({ before: z.string(), after: z.string() });
+
+/** The table's properties that a load may change, by their names in its run's details. */
+const learnedProperties = { recipe: recipeProperty, memory: memoryProperty } as const;
 
 /**
- * Returns the recipe without the settings that a load added, unless the recipe has changed again since. Also
+ * Returns the recipe or the memory without the settings that a load added, unless it has changed again since. Also
  * removes the settings of earlier loads that were rolled back while this load was still in effect.
  */
-const recipeBefore = async (
+const propertyBefore = async (
   { pool }: LoadDeps,
   { metadata }: Table,
   run: Run,
+  detail: keyof typeof learnedProperties,
 ): Promise<string | undefined> => {
-  let text = metadata.properties[recipeProperty];
+  let text = metadata.properties[learnedProperties[detail]];
   const forget = ({ details }: Run): void => {
-    const change = recipeChange.safeParse(details['recipe']).data;
+    const change = propertyChange.safeParse(details[detail]).data;
     if (change && change.after === text) text = change.before;
   };
   forget(run);
@@ -93,14 +98,13 @@ const undo = async (deps: LoadDeps, runId: string, fence?: Fence): Promise<Rolle
   if (!fence) return { ...result, dryRun: true };
 
   const changes = await plan.stage();
-  const recipe = later === runId ? await recipeBefore(deps, table, run) : undefined;
-  if (recipe !== undefined && recipe !== table.metadata.properties[recipeProperty])
-    changes.push({
-      id: `${runId}-recipe`,
-      table,
-      append: [],
-      properties: { [recipeProperty]: recipe },
-    });
+  for (const detail of later === runId ? (['recipe', 'memory'] as const) : []) {
+    const property = learnedProperties[detail];
+    const before = await propertyBefore(deps, table, run, detail);
+    if (before !== undefined && before !== table.metadata.properties[property]) {
+      changes.push({ id: `${runId}-${detail}`, table, append: [], properties: { [property]: before } });
+    }
+  }
 
   const deleteWhere = [{ column: 'run_id', op: '=', value: runId } as const];
   if (quarantined > 0)

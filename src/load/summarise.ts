@@ -1,45 +1,24 @@
-import { ExpectedError } from '../platform/errors.ts';
 import { sum } from '../shared/sum.ts';
 import type { Reading, Selection } from './reading.ts';
 import { type FileSummary, type LoadSummary, modeOf } from './summary.ts';
-import { checkTotals } from './totals.ts';
 import type { Work } from './work.ts';
-import { checkRejects } from './writing/quarantine.ts';
 
-/**
- * Checks what a load has read, and returns its summary. Results of the commit, such as the snapshot id, come later.
- * @throws ExpectedError if too many rows were rejected, a total disagrees, or `--replace` has no rows
- */
+/** Sums up what a load has read. Results of the commit, such as the snapshot id, come later. */
 export const summaryOf = (
   { request, target, notices }: Work,
   { repeated, replacement, heldBack }: Selection,
   { schema, oldRows }: Partial<Reading>,
   files: readonly FileSummary[],
 ): LoadSummary => {
-  const advice = target.keepsTypes
-    ? 'Pass --evolve to widen the column, or see'
-    : 'If the column needs another type:';
-  checkRejects(
-    request,
-    files,
-    target.columns.length > 0 ? `${advice} lastro table alter ${request.table} --type COLUMN=TYPE` : '',
-  );
-  checkTotals(request, files);
-
   const rows = sum(files.map((file) => file.rows));
-  const isEmpty = rows === 0 && !files.some(({ leftOut }) => leftOut);
-  if (request.replace && isEmpty && target.columns.length > 0 && !request.force)
-    throw new ExpectedError(
-      `the input has no rows, so --replace would empty ${request.table}; pass --force if that is intended`,
-      1,
-    );
+  const byName = Map.groupBy(files, ({ name }) => name);
+  const rowsOf = (name: string): number => sum((byName.get(name) ?? []).map((file) => file.rows));
 
-  const rowsByFile = new Map(files.map((file) => [file.name, file.rows]));
   const replaced = replacement?.groups.map((group, at) => ({
     values: group.values,
     files: group.files.length,
     rowsBefore: oldRows?.counts[at] ?? 0,
-    rows: sum(group.files.map(({ name }) => rowsByFile.get(name) ?? 0)),
+    rows: sum([...new Set(group.files.map(({ name }) => name))].map(rowsOf)),
   }));
   return {
     runId: null,

@@ -34,6 +34,8 @@ export type FileSummary = {
   readonly quarantined: number;
   /** Rows that were left out because they were erased before. Absent if there are none. */
   readonly leftOut?: number;
+  /** For a loaded file that has changed: whether only its new rows were added, or it replaced its earlier rows. */
+  readonly change?: 'grew' | 'corrected';
   /** The file's first five quarantined rows. */
   readonly rejects: readonly Reject[];
   /** How the file was read, unless it declares its types. */
@@ -57,7 +59,7 @@ export type LoadSummary = {
   readonly mode: 'append' | 'replace' | 'upsert' | 'replace-by';
   /** The file and row counts for each value of the `--replace-by` columns that was loaded, such as each day. */
   readonly replaced?: readonly ReplacedValue[];
-  /** The values whose files were not loaded, because they look broken. Absent if there are none. */
+  /** The files, or their days, that were not loaded because they look broken. Absent if there are none. */
   readonly heldBack?: readonly HeldBack[];
   /** Rows written, including the `updated` ones. */
   readonly rows: number;
@@ -88,7 +90,7 @@ export const modeOf = ({ replace, replaceBy, key }: LoadRequest): LoadSummary['m
 };
 
 export const fileSummary = (
-  { input, names, assumptions, leftOut }: Part,
+  { input, names, assumptions, leftOut, version }: Part,
   rows: number,
   rejects: Rejects,
 ): FileSummary => {
@@ -99,6 +101,7 @@ export const fileSummary = (
     rows,
     quarantined: rejects.count,
     ...(leftOut ? { leftOut } : {}),
+    ...(version && { change: version.replaces ? 'corrected' : 'grew' }),
     rejects: rejects.first,
     assumptions: assumptions ? reported(assumptions) : null,
     columns: names.map((name, at) => ({

@@ -1,6 +1,7 @@
 import type { DuckSession } from '../platform/duckdb/session.ts';
 import type { Screening } from '../platform/privacy/screening.ts';
-import type { LoadedFile, RecordedFile } from './journal.ts';
+import type { RecordedFile } from './journal.ts';
+import type { Memory } from './memory.ts';
 import type { Steps } from './progress.ts';
 import type { NamedColumn, Recipe } from './recipe/recipe.ts';
 import type { LoadDeps, LoadRequest } from './request.ts';
@@ -12,7 +13,7 @@ export type Target = {
    * so that it starts afresh.
    */
   readonly columns: readonly NamedColumn[];
-  readonly loaded: readonly LoadedFile[];
+  readonly loaded: readonly RecordedFile[];
   /** The files whose rows a later load replaced. */
   readonly replaced: readonly RecordedFile[];
   /** The recipe stored in the table's properties. */
@@ -22,7 +23,8 @@ export type Target = {
    * the request adds.
    */
   readonly recipe: Recipe;
-  readonly precedence: NonNullable<LoadRequest['precedence']>;
+  readonly memory: Memory;
+  readonly precedence: LoadRequest['precedence'];
   /** True if the load may not change any column's type. */
   readonly keepsTypes: boolean;
   /** Who may read the table according to its current metadata, as opposed to what the load requests. */

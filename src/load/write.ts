@@ -1,3 +1,4 @@
+import { stat } from 'node:fs/promises';
 import {
   type Change,
   commit,
@@ -21,12 +22,15 @@ import { journalTableChange } from '../platform/journal/table-changes.ts';
 import { messageOf } from '../shared/errors.ts';
 import { sum } from '../shared/sum.ts';
 import { plainCount } from '../shared/wording/counted.ts';
-import { checkDeliveries, type Delivered, describeDelivered } from './deliveries.ts';
+import { dataFileName } from './changed-files/new-version.ts';
+import { checkCompleteness } from './completeness/check.ts';
+import { guessedOrders } from './completeness/date-orders.ts';
+import { type Delivered, describeDelivered } from './completeness/deliveries.ts';
 import { rememberPrecedence } from './inputs/precedence.ts';
 import { readAs } from './inputs/read-as.ts';
 import { zoneIn } from './inputs/schema.ts';
 import { type LoadedFile, recordFiles, recordInterval } from './journal.ts';
-import { noteDuplicateKeys } from './notices/duplicate-keys.ts';
+import { memoryAfter, memoryProperties, memoryProperty } from './memory.ts';
 import {
   addPersonal,
   noteLinkChanges,
@@ -48,7 +52,7 @@ import type { Work } from './work.ts';
 import { tableChanges } from './writing/changes.ts';
 import { keepComments } from './writing/comments.ts';
 import { quarantineChange } from './writing/quarantine.ts';
-import { applyReaders, keptReadersNotices, narrowReaders } from './writing/readers.ts';
+import { applyReaders, narrowReaders } from './writing/readers.ts';
 import type { Part } from './writing/relations.ts';
 import { planColumns, type SchemaPlan } from './writing/retype.ts';
 import { prepareTable } from './writing/target.ts';
@@ -62,7 +66,7 @@ export const planOf = ({ request, target }: Work, basis: Table, { schema, recipe
   );
 };
 
-type Written = Delivered & { readonly part: Part; readonly data: readonly DataFile[] };
+type Written = Delivered & { readonly data: readonly DataFile[] };
 
 const writeFiles = async (work: Work, reading: Reading, table: Table): Promise<Written[]> => {
   const { deps, request, session } = work;
@@ -71,27 +75,28 @@ const writeFiles = async (work: Work, reading: Reading, table: Table): Promise<W
     if (!request.key) work.step(`writing ${part.input.file.name}`, 'statement');
     const data = request.key ? [] : await streamDataFiles({ lake: deps.lake, session }, table, part.rows);
     const rows = request.key ? await countRows(session, part) : sum(data.map(({ records }) => records));
-    results.push({ part, data, ...(await describeDelivered(work, part, rows)) });
+    results.push({ data, ...(await describeDelivered(work, part, rows)) });
   }
   return results;
 };
 
 /**
- * Adds the new recipe to a load's table changes. Each snapshot records the previous recipe, so that `lastro
- * table rollback` can restore it.
+ * Adds what the table has learned to a load's changes. Each snapshot records the previous recipe and memory, so that
+ * `lastro table rollback` can restore them.
  */
-const withRecipe = (
+const withLearned = (
   { runId, target }: Work,
   table: Table,
   changes: readonly Change[],
-  { recipe }: Reading,
+  properties: Record<string, string>,
 ): Change[] => {
-  const replaced = target.columns.length > 0 && replacesProperties(recipeProperties(target.stored));
+  const before = { ...recipeProperties(target.stored), ...memoryProperties(target.memory) };
+  const replaced = target.columns.length > 0 && replacesProperties(before);
   return [
     ...changes.map((change) =>
       replaced ? { ...change, summary: { ...change.summary, ...replaced } } : change,
     ),
-    { id: `${runId}-recipe`, table, append: [], properties: recipeProperties(recipe) },
+    { id: `${runId}-recipe`, table, append: [], properties },
   ];
 };
 
@@ -100,21 +105,26 @@ type Staged = {
   readonly basis: Table;
   readonly changes: readonly Change[];
   readonly summary: LoadSummary;
-  /** The table's recipe before and after the load, as JSON. Undefined if the load does not change it. */
-  readonly recipe: { readonly before: string; readonly after: string } | undefined;
+  /** What the run records for its rollback and for later loads. */
+  readonly details: object;
+  /** The loaded files that have grown or were corrected. */
+  readonly earlierVersions: readonly LoadedFile[];
   /** The table's recipe after the load. */
   readonly learned: Reading['recipe'];
   /** True if the load may replace rows or read a file again, which can prevent undoing an earlier deletion. */
   readonly supersedes: boolean;
   readonly unrelatedDeletions: readonly string[] | undefined;
   /** What the journal records about the content of each file that was read. */
-  readonly contents: readonly Pick<LoadedFile, 'columnIds' | 'endsMidRow'>[];
+  readonly contents: readonly Pick<LoadedFile, 'columnIds' | 'endsMidRow' | 'bytes' | 'dataFiles'>[];
 };
 
 const ownColumnIds = ({ metadata }: Table, { names, input }: Part): number[] => {
   const ids = new Map(currentSchema(metadata).fields.map(({ name, id }) => [name, id]));
   return names.slice(0, names.length - input.file.origin.length).flatMap((name) => ids.get(name) ?? []);
 };
+
+const dataFilesOf = ({ part: { version }, data }: Written): string[] | null =>
+  version?.keptFiles === null ? null : [...(version?.keptFiles ?? []), ...data.map(dataFileName)];
 
 const stage = async (
   work: Work,
@@ -127,11 +137,10 @@ const stage = async (
 
   const prepared = await prepareTable(deps, request.table, target, schema);
   const results = await writeFiles(work, reading, planOf(work, prepared, reading).table);
-  const checked = await checkDeliveries(work, selection, reading, results);
-  const files = checked.map(({ file }) => file);
+  await checkCompleteness(work, selection, reading, results);
+  const files = results.map(({ file }) => file);
   const summary = await withUnmaskedColumns(work, summaryOf(work, selection, reading, files));
   const [parts, data] = [results.map(({ part }) => part), results.flatMap((one) => one.data)];
-  await noteDuplicateKeys(work, parts);
 
   const basis = await loadTable(deps.lake, request.table);
   if (basis.metadata['current-schema-id'] !== prepared.metadata['current-schema-id'])
@@ -152,7 +161,14 @@ const stage = async (
   const { properties } = basis.metadata;
   const recipe = { before: JSON.stringify(target.stored), after: JSON.stringify(reading.recipe) };
   const isNewRecipe = properties[recipeProperty] !== recipe.after;
-  const changes = isNewRecipe ? withRecipe(work, basis, own.changes, reading) : own.changes;
+  const memory = {
+    before: JSON.stringify(target.memory),
+    after: JSON.stringify(memoryAfter(target.memory, request)),
+  };
+  const isNewMemory = properties[memoryProperty] !== memory.after;
+  const learned = { [recipeProperty]: recipe.after, [memoryProperty]: memory.after };
+  const changes = isNewRecipe || isNewMemory ? withLearned(work, basis, own.changes, learned) : own.changes;
+  const guessed = guessedOrders(parts);
 
   const key = JSON.stringify(schema.key);
   if (request.key && properties[keyProperty] !== key)
@@ -167,13 +183,21 @@ const stage = async (
     basis,
     changes,
     summary: { ...summary, runId, rows: own.rows ?? summary.rows, updated: own.updated ?? 0 },
-    recipe: isNewRecipe ? recipe : undefined,
+    details: {
+      ...(isNewRecipe && { recipe }),
+      ...(isNewMemory && { memory }),
+      ...(Object.keys(guessed).length > 0 && { guessedOrders: guessed }),
+    },
+    earlierVersions: parts.flatMap(({ version }) => version?.earlier ?? []),
     learned: reading.recipe,
-    supersedes: removes || Boolean(request.key || request.force),
+    supersedes:
+      removes || Boolean(request.key || request.force) || parts.some(({ version }) => version?.replaces),
     unrelatedDeletions: oldRows?.unrelatedDeletions,
-    contents: results.map(({ part, unendedRow }) => ({
-      columnIds: ownColumnIds(plan.table, part),
-      endsMidRow: unendedRow !== undefined,
+    contents: await Array.fromAsync(results, async (written) => ({
+      columnIds: ownColumnIds(plan.table, written.part),
+      endsMidRow: written.unendedRow !== undefined,
+      bytes: (await stat(written.part.input.file.path)).size,
+      dataFiles: request.key ? null : dataFilesOf(written),
     })),
   };
 };
@@ -185,7 +209,7 @@ const commitLoad = (
   staged: Staged,
   run: LeasedRun,
 ): Promise<LoadSummary> => {
-  const { basis, changes, summary, recipe } = staged;
+  const { basis, changes, summary, earlierVersions } = staged;
   const { table, mode, rows, updated, quarantined } = summary;
   const { runId, fence } = run;
   const files = selection.fresh.map((file, at) => ({
@@ -195,6 +219,8 @@ const commitLoad = (
     values: fileValues(selection.recipe, file),
     columnIds: staged.contents[at]?.columnIds ?? null,
     endsMidRow: staged.contents[at]?.endsMidRow ?? null,
+    bytes: staged.contents[at]?.bytes ?? null,
+    dataFiles: staged.contents[at]?.dataFiles ?? null,
   }));
   const counts = { files: files.length, rows, updated, quarantined };
   const typed = quarantined > 0 ? summary.columns : [];
@@ -208,8 +234,9 @@ const commitLoad = (
     await recordFiles(tx, basis, {
       runId,
       snapshotId,
-      superseded: supersededFiles(work, selection.replacement),
-      isByChoice: ({ name }) => mode === 'replace-by' && !isInListing(work.request, name),
+      superseded: [...supersededFiles(work, selection.replacement), ...earlierVersions],
+      isByChoice: ({ name }) =>
+        mode === 'append' || (mode === 'replace-by' && !isInListing(work.request, name)),
       files,
     });
     await recordCopies(tx, work, selection, runId);
@@ -226,7 +253,7 @@ const commitLoad = (
     await markIncomplete(tx, runId, selection.heldBack.map(heldBackText));
     await run.finish(tx, {
       counts,
-      details: { mode, snapshotId, tableUuid: basis.metadata['table-uuid'], recipe, ...reading },
+      details: { mode, snapshotId, tableUuid: basis.metadata['table-uuid'], ...staged.details, ...reading },
     });
     return { ...summary, snapshotId: snapshotId ?? null };
   });
@@ -242,8 +269,6 @@ export const writeAndCommit = async (
   const reading = await inspectFiles(asked, selection);
   const work = await withPersonalColumns(asked, reading.schema.columns);
   const { deps, request } = work;
-
-  work.notices.push(...(await keptReadersNotices(work)));
 
   const staged = await stage(work, selection, reading, run);
   await selection.checkUnchanged();

@@ -4,7 +4,7 @@ import type { CliContext } from '../platform/cli/context.ts';
 import { effect } from '../platform/cli/effects.ts';
 import { jsonOption } from '../platform/cli/json-option.ts';
 import { repeatedListOption } from '../platform/cli/list-option.ts';
-import { integerOption } from '../platform/cli/numbers.ts';
+import { integerOption, percentOption } from '../platform/cli/numbers.ts';
 import { ExpectedError } from '../platform/errors.ts';
 import type { BackfillOptions, DiffOptions } from './commands/change.ts';
 import type { LoadDerived } from './commands/lineage.ts';
@@ -79,6 +79,11 @@ const addRun = (pipeline: Command, context: CliContext): void => {
       'also load windows that were skipped or rolled back, or read a full list or a database again',
     )
     .option('--rebuild', 'rebuild silver from bronze, and the gold tables from silver')
+    .option(
+      '--max-shrink <percent>',
+      'for this run, the share of its rows that a full list may lose (default: 50%, or windows.guard)',
+      percentOption,
+    )
     .option('--no-fetch', 'call no source; only apply changed definitions to the stored responses')
     .option('--layer <name>', 'silver: only bronze and silver; gold: only stale gold tables')
     .option('--limit <count>', 'max runs per pipeline, each of up to catchUpSpan windows', integerOption())

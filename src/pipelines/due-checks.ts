@@ -1,15 +1,18 @@
 import { commit, findTable } from '../lake/lake.ts';
 import { runLeaseFor } from '../platform/jobs/run-lease.ts';
 import { whenFree } from '../platform/jobs/when-free.ts';
+import { shrinksTooMuch } from '../shared/completeness.ts';
 import { messageOf } from '../shared/errors.ts';
 import { newId } from '../shared/ids.ts';
 import {
   type CompareDeps,
+  type Comparison,
   compareWithSource,
   differencesTable,
   explainMissingColumns,
 } from './compare/compare.ts';
 import type { Pipeline } from './definition/declaration.ts';
+import { returnsChanges } from './definition/windows.ts';
 import { checkName } from './quality/check-sql.ts';
 import { dueChecks, recordOutcomes } from './quality/outcomes.ts';
 import { qualityChanges, stageQuality } from './quality/quality-tables.ts';
@@ -19,35 +22,58 @@ import { checkCommitted, qualityNotices } from './transform/checks.ts';
 import { clearWorkspace } from './transform/workspace.ts';
 import type { PipelineDeps } from './types.ts';
 
+export type DueChecks = {
+  /** A message for each check that failed. */
+  readonly failures: readonly string[];
+  /** Whether silver differs from a source of changes, and a whole read would remove no more rows than its guard allows. */
+  readonly isCorrectable: boolean;
+};
+
+const isCorrectable = (
+  pipeline: Pipeline,
+  { rows, differences: { missing, extra, changed } }: Comparison,
+): boolean => {
+  const minShare = 'full' in pipeline.windows ? pipeline.windows.guard?.minShare : undefined;
+  const percent = minShare === undefined ? undefined : 100 * (1 - minShare);
+  const differs = missing.count + extra.count + changed.count > 0;
+
+  return (
+    differs && returnsChanges(pipeline) && !shrinksTooMuch(rows.silver, rows.silver - extra.count, percent)
+  );
+};
+
 /** The rows that differ from the source and that the next run will not correct, or why they are unknown. */
 const differences = async (
   deps: CompareDeps,
   pipeline: Pipeline,
   signal: AbortSignal,
-): Promise<string | Error> => {
+): Promise<{ rows: string | Error; isCorrectable?: boolean }> => {
   try {
-    const problem = explainMissingColumns(await compareWithSource(deps, pipeline, signal));
-    if (problem) return new Error(problem);
+    const comparison = await compareWithSource(deps, pipeline, signal);
+    const problem = explainMissingColumns(comparison);
+    if (problem) return { rows: new Error(problem) };
 
-    return `(SELECT * FROM ${differencesTable} WHERE _difference <> 'pending')`;
+    const rows = `(SELECT * FROM ${differencesTable} WHERE _difference <> 'pending')`;
+    return { rows, isCorrectable: isCorrectable(pipeline, comparison) };
   } catch (error) {
     signal.throwIfAborted();
-    return new Error(messageOf(error));
+    return { rows: new Error(messageOf(error)) };
   }
 };
 
 /**
  * Runs the checks that no merge has covered: those on gold or the source, and those added since silver last changed.
- * Returns a message for each one that failed.
  */
 export const runDueChecks = async (
   deps: PipelineDeps,
   session: LazySession,
   pipeline: Pipeline,
   signal: AbortSignal,
-): Promise<string[]> => {
+): Promise<DueChecks> => {
   const checks = await dueChecks(deps.pool, pipeline);
-  if (checks.length === 0 || !(await findTable(deps.lake, silverTable(pipeline.name)))) return [];
+  if (checks.length === 0 || !(await findTable(deps.lake, silverTable(pipeline.name)))) {
+    return { failures: [], isCorrectable: false };
+  }
 
   const tools = { ...deps, session: await session() };
   const lease = runLeaseFor({ pool: deps.pool }, 'checks', pipeline.name);
@@ -55,7 +81,7 @@ export const runDueChecks = async (
     const source = checks.some(({ kind }) => kind === 'source')
       ? await differences(tools, pipeline, signal)
       : undefined;
-    const report = await checkCommitted(tools, pipeline, checks, source);
+    const report = await checkCommitted(tools, pipeline, checks, source?.rows);
     if (source) await clearWorkspace(tools.session);
 
     const staged = await stageQuality(
@@ -72,7 +98,7 @@ export const runDueChecks = async (
       ({ name, outcome }) => outcome !== 'pass' && stopping.includes(name),
     );
 
-    return [
+    const failures = [
       ...qualityNotices(report),
       ...wouldStop.map(
         ({ name }) =>
@@ -80,5 +106,6 @@ export const runDueChecks = async (
       ),
       ...(differs ? [`for the rows: lastro pipeline compare ${pipeline.name}`] : []),
     ];
+    return { failures, isCorrectable: source?.isCorrectable ?? false };
   });
 };

@@ -9,7 +9,7 @@ import { failedCommand } from '../platform/jobs/retry-policy.ts';
 import type { DueRun } from '../platform/jobs/work.ts';
 import { wallClock } from '../shared/zones.ts';
 import { pipelinesInUse, type UseDeps } from './built-in-use.ts';
-import { goldHash } from './definition/code-hash.ts';
+import { definitionHash, goldHash } from './definition/code-hash.ts';
 import { lastTime, nextTime } from './definition/cron.ts';
 import type { Pipeline } from './definition/declaration.ts';
 import { type CadenceName, cadencesOf } from './definition/windows.ts';
@@ -20,7 +20,14 @@ import { retireRemoved } from './monitoring/removed-pipelines.ts';
 import { isListOutdated, newlyOutdated, recordDefinition } from './outdated/outdated.ts';
 import { hasNewChecks } from './quality/outcomes.ts';
 import { type Listed, type PipelineFiles, scheduledPipelines } from './registry.ts';
-import { goldRefreshKind, hasNewLayout, isModelChanged, pipelineKind, readSilverState } from './runs.ts';
+import {
+  goldRefreshKind,
+  hasNewLayout,
+  isEditedSinceFailure,
+  isModelChanged,
+  pipelineKind,
+  readSilverState,
+} from './runs.ts';
 import { recordFolder } from './worker-folder.ts';
 
 export type DueDeps = PipelineFiles &
@@ -32,12 +39,16 @@ export type DueDeps = PipelineFiles &
 
 type Finder<Input extends object> = () => AsyncGenerator<DueRun<Input>>;
 
-/** Whether windows were due at a scheduled time. If a command has failed since then, they wait for the next one. */
+/** Whether windows were due at a scheduled time. If a command has failed since then, they wait for the next one, or for an edit. */
 const hasDueWindows = async (
   db: Pool,
   pipeline: Pipeline,
   at: { now: Date; cadence: CadenceName },
 ): Promise<boolean> => {
+  if (await isEditedSinceFailure(db, pipeline)) {
+    return (await dueWindows(db, pipeline, { ...at, retryNow: true })).length > 0;
+  }
+
   const failed = await failedCommand(db, { kind: pipelineKind, subject: pipeline.name });
   const isRefused = failed !== undefined && failed.startedAt > at.now;
 
@@ -50,7 +61,7 @@ const hasDueWindows = async (
  */
 export const duePipelines = (deps: DueDeps): Finder<{ pipeline: string; cadence?: CadenceName }> => {
   const { db, clock, appliesChangedDefinitions, missingAddress, env = {} } = deps;
-  const checkedAt = new Map<string, number>();
+  const checked = new Map<string, string>();
   let loaded: Listed[] = [];
 
   return async function* () {
@@ -71,12 +82,13 @@ export const duePipelines = (deps: DueDeps): Finder<{ pipeline: string; cadence?
       for (const { name: cadence, cron } of hasAddress ? cadencesOf(pipeline) : []) {
         const now = lastTime(cron, pipeline.zone, clock());
         const place = `${pipeline.name} ${cadence}`;
+        const occasion = `${now.getTime()} ${definitionHash(pipeline)}`;
 
-        if (checkedAt.get(place) !== now.getTime() && (await hasDueWindows(db, pipeline, { now, cadence }))) {
+        if (checked.get(place) !== occasion && (await hasDueWindows(db, pipeline, { now, cadence }))) {
           fetches = true;
           yield { input: { pipeline: pipeline.name, cadence } };
         }
-        checkedAt.set(place, now.getTime());
+        checked.set(place, occasion);
       }
 
       // A run that fetches rebuilds silver first.

@@ -16,6 +16,7 @@ import {
   snapshotWindow,
   stepsOf,
 } from './definition/windows.ts';
+import { emptyWindows } from './empty-windows.ts';
 
 /** Delay before a window that was abandoned after API failures (state `hole`) is retried. */
 const holeRetryMs = 6 * hourMs;
@@ -47,7 +48,7 @@ export type DueOptions = {
   readonly retryNow?: boolean | undefined;
 };
 
-/** Returns the windows that a run would load now, oldest first per cadence. Changes nothing. */
+/** Returns the windows that a run would load now, oldest first per cadence, and then the empty ones. Changes nothing. */
 export const dueWindows = async (db: Db, pipeline: Pipeline, options: DueOptions): Promise<DueWindow[]> => {
   const due: DueWindow[] = [];
   for (const { name } of cadencesOf(pipeline)) {
@@ -64,6 +65,11 @@ export const dueWindows = async (db: Db, pipeline: Pipeline, options: DueOptions
     });
     const missing = await missingWindows(db, pipeline, name, options.now);
     due.push(...[...known, ...missing].sort(byStart));
+
+    const next = missing.find(({ reason }) => reason === 'due')?.from;
+    const empty = next ? await emptyWindows(db, pipeline, name, { next, now: options.now }) : [];
+    due.push(...empty.map((window): DueWindow => ({ ...window, cadence: name, reason: 'again' })));
+
     const readsPresent = name === 'full' || returnsChanges(pipeline);
     if (readsPresent && options.refill && due.length === 0)
       due.push(...(await latestWindow(db, pipeline, name)));

@@ -117,7 +117,7 @@ export const logicalSourceEffects = {
   keptBytesLimit: 'later-runs',
 } satisfies Effects<LogicalSourceOptions>;
 
-/** `requestSpan` needs a reload only if a key column comes from the request. */
+/** `requestSpan` needs a reload only if a key column comes from the request, or only one end of the range is named. */
 export const windowEffects = {
   full: 'reload',
   from: 'reload',
@@ -138,6 +138,7 @@ export const silverEffects = {
   parentKey: 'rebuild',
   newest: 'rebuild',
   ignore: 'rebuild',
+  discontinued: 'rebuild',
   schema: 'rebuild',
   contract: 'rebuild',
   sql: 'rebuild',

@@ -140,6 +140,6 @@ it('a response that states more records than it has removes nothing', async () =
   deleteCharges('2a');
   envelope = { totalCount: 8 };
 
-  expect((await backfill(1, 5, 'remove')).lost?.unknownBecause).toContain('"totalCount" is 8');
+  expect((await backfill(1, 5, 'remove')).windows[0]?.error).toContain('"totalCount" is 8');
   expect(await ids()).toContain('2a');
 });

@@ -16,7 +16,7 @@ import { abandonOutdatedSets, dueOrChanged } from './changed-source.ts';
 import type { Pipeline } from './definition/declaration.ts';
 import type { CadenceName } from './definition/windows.ts';
 import { runDueChecks } from './due-checks.ts';
-import type { DueWindow } from './due-windows.ts';
+import { type DueWindow, dueWindows } from './due-windows.ts';
 import { waitingSets } from './extract/capture-sets.ts';
 import { type GoldOutcome, goldModel } from './gold/gold.ts';
 import { type GoldFailure, refreshDependentGold } from './gold/refresh-all.ts';
@@ -105,9 +105,19 @@ export const runPipeline = (
     if (windows.length > 0 || gold.length > 0) await recordFreshness(deps, session, pipeline, gold);
     if (refreshed?.ownError) throw refreshed.ownError;
 
-    const checkFailures: string[] = [];
-    for (const each of refreshed ? [pipeline, ...otherOwners(deps, pipeline, gold)] : [])
-      checkFailures.push(...(await runDueChecks(deps, session, each, signal)));
+    const own = refreshed && (await runDueChecks(deps, session, pipeline, signal));
+    if (own?.isCorrectable && layer === undefined && options.windows === undefined) {
+      const corrected = await readWholeTable(deps, pipeline, signal);
+      return {
+        ...corrected,
+        windows: [...windows, ...corrected.windows],
+        gold: [...gold, ...corrected.gold],
+      };
+    }
+
+    const checkFailures = [...(own?.failures ?? [])];
+    for (const each of otherOwners(deps, pipeline, gold))
+      checkFailures.push(...(await runDueChecks(deps, session, each, signal)).failures);
 
     return {
       pipeline: pipeline.name,
@@ -119,6 +129,17 @@ export const runPipeline = (
       ...(changedReaders.length > 0 && { changedReaders }),
     };
   });
+
+/** Applies what a comparison with a database table has found, as a backfill with `--remove-missing` does. */
+const readWholeTable = async (
+  deps: PipelineDeps,
+  pipeline: Pipeline,
+  signal: AbortSignal,
+): Promise<PipelineRun> => {
+  const due = await dueWindows(deps.pool, pipeline, { now: deps.clock(), refill: true });
+  const windows = due.slice(-1).map((window) => ({ ...window, readsAll: true }));
+  return runPipeline(deps, pipeline, { windows, lostKeys: 'remove', signal });
+};
 
 /** Records the definition, and applies an edit that changes no row. */
 const applyWithoutRebuild = async (deps: PipelineDeps, pipeline: Pipeline): Promise<void> => {

@@ -1,7 +1,8 @@
 import { assistKind } from '../platform/jobs/run-tasks.ts';
+import { listRuns } from '../platform/jobs/runs.ts';
 import type { Window } from '../platform/ledger/ledger.ts';
 import type { Db, Tx } from '../platform/postgres/pool.ts';
-import { layoutHash, silverHash } from './definition/code-hash.ts';
+import { definitionHash, layoutHash, silverHash } from './definition/code-hash.ts';
 import type { Pipeline } from './definition/declaration.ts';
 import type { CadenceName } from './definition/windows.ts';
 import type { PipelineDeps } from './types.ts';
@@ -49,6 +50,8 @@ export type RunSnapshots = {
 export type RunDetails = {
   readonly window?: Window;
   readonly codeHash?: string;
+  /** Changes with any edit of the definition. */
+  readonly definitionHash?: string;
   /** The file that declared the pipeline. */
   readonly file?: string | undefined;
   readonly inputHash?: string;
@@ -58,8 +61,16 @@ export type RunDetails = {
 /** The details that say which definition a run used. */
 export const runDetails = ({ fileOf }: Pick<PipelineDeps, 'fileOf'>, pipeline: Pipeline): RunDetails => ({
   codeHash: silverHash(pipeline),
+  definitionHash: definitionHash(pipeline),
   file: fileOf?.(pipeline.name),
 });
+
+/** Whether a pipeline's latest run failed with another definition, so that the next one need not wait. */
+export const isEditedSinceFailure = async (db: Db, pipeline: Pipeline): Promise<boolean> => {
+  const [latest] = await listRuns(db, { kinds: [pipelineKind], subject: pipeline.name, limit: 1 });
+  const used = latest?.details['definitionHash'];
+  return latest?.state === 'failed' && used !== undefined && used !== definitionHash(pipeline);
+};
 
 /** Builds the initial record of a pipeline run. */
 export const newRun = (

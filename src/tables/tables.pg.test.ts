@@ -96,10 +96,7 @@ it('the domains of a consolidated table follow a deletion, and both can be dropp
     rows: 1,
     models: ['k.numeros'],
   });
-  expect(await consolidate()).toMatchObject({
-    rows: 0,
-    notices: [expect.stringMatching(/stale: k.numeros/)],
-  });
+  await expect(consolidate()).rejects.toThrow('k.numeros is stale');
   expect(await consolidate(...domains)).not.toHaveProperty('notices');
   expect(await t.values('k.numeros')).toEqual([2]);
 

@@ -5,6 +5,7 @@ export {
   behindCauses,
   describeBehind,
   publicationsBehind,
+  recordedRemovals,
   tablesBehind,
 } from './behind.ts';
 export { loadTransforms } from './folder.ts';

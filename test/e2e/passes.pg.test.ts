@@ -244,15 +244,13 @@ it('skips the stored schedule of a table that the file declares', async () => {
   expect(await pass()).toMatchObject({ exitCode: 0, ran: [] });
 });
 
-it('counts quarantined documents, overwritten files and tombstones', async () => {
-  await lake.put('inbox/1.json', '{"corrected": true}');
+it('counts quarantined documents and tombstones', async () => {
   await lake.put('inbox/broken.json', '{');
   await lake.put('inbox/contas/tombstone/contas+0+0000000007.keys.json', '{"id": 1}');
 
   expect(await pass({ events: 3 })).toMatchObject({
     exitCode: 0,
     quarantined: 1,
-    overwritten: 1,
     tombstones: 1,
   });
 });

@@ -84,7 +84,7 @@ describe('a consolidation', () => {
 
     refused = /GET .*b\.json/;
     expect(await lastro(consolidate)).toMatchObject({
-      exitCode: 0,
+      exitCode: 1,
       result: {
         runId,
         outcome: 'incomplete',
@@ -143,15 +143,14 @@ it("a script's failed pipeline opens an incident, and --check fails for its crit
   });
 });
 
-it('a transform whose source is missing is incomplete, which only --check turns into exit code 1', async () => {
+it('a transform whose source is missing is incomplete, and exits with 1', async () => {
   await put('sql/gold/later.sql', 'SELECT * FROM silver.bcb_sgs');
   const env = { LASTRO_TRANSFORMS: 'sql' };
 
   expect(await lastro('transform run', env)).toMatchObject({
-    exitCode: 0,
+    exitCode: 1,
     result: { outcome: 'incomplete', incomplete: ['gold.later waits for silver.bcb_sgs'] },
   });
-  expect(await lastro('transform run --check', env)).toMatchObject({ exitCode: 1 });
 });
 
 it('every kind of run prints its failure, and of these only the archive opens an incident', async () => {

@@ -9,6 +9,7 @@ import { allRows, openDuckDb, quoteText } from '../../src/platform/duckdb/sessio
 import type { SubjectReport } from '../../src/privacy/access/answer.ts';
 import { register as eraseCommand } from '../../src/privacy/cli.ts';
 import type { Leftovers } from '../../src/privacy/leftovers.ts';
+import { asDelivery } from '../files/delivery.ts';
 import { type CommandRun, runCommand } from '../services/builders/command-line.ts';
 import { eventually } from '../services/builders/desk.ts';
 import { type MandatesDesk, openMandatesDesk } from '../services/builders/mandates.ts';
@@ -142,7 +143,15 @@ export const openErasureDesk = async (settings: Record<string, string> = {}) => 
       ...flags: string[]
     ): Promise<{ runId: string; notices: string[] }> =>
       JSON.parse(
-        await run(load, 'load', await file('input.csv', text), '--table', table, '--json', ...flags),
+        await run(
+          load,
+          'load',
+          await file('input.csv', text),
+          '--table',
+          table,
+          '--json',
+          ...asDelivery(flags),
+        ),
       ),
     close: async (): Promise<void> => {
       await dynamo.close();

@@ -1,6 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { SuppressionView } from '../../src/privacy/suppressions/suppressions.ts';
+import { asDelivery } from '../files/delivery.ts';
 import { openInstallation, query } from '../recovery/installation.ts';
 import { openSnapshots } from '../recovery/snapshots.ts';
 
@@ -31,7 +32,7 @@ export const openReturnsSite = async () => {
         '--table',
         table,
         '--force',
-        ...flags,
+        ...asDelivery(flags),
       );
       return notices.join('\n');
     },

@@ -59,7 +59,7 @@ export const playDeliveries = async (t: Loading, steps: Deliveries) => {
   // When two deliveries have the same content, the load may suspect that one is an outdated copy, and refuse it. This
   // test leaves no outdated files in the folder, so retry with `--force`.
   const load = () =>
-    t.load(folder, table, '--replace-by', 'dt').catch((error: unknown) => {
+    t.load(folder, table, '--replace-by', 'dt', '--max-shrink', '100%').catch((error: unknown) => {
       if (!hasRepeatedContent || !String(error).includes('is outdated, remove it')) throw error;
       return t.load(folder, table, '--replace-by', 'dt', '--force');
     });

@@ -2,9 +2,11 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { loadCommands } from '../../src/lake/cli.ts';
+import { openConfiguredLake, setProperties } from '../../src/lake/lake.ts';
 import { register, registerTableChanges } from '../../src/load/cli.ts';
 import type { LoadSummary } from '../../src/load/load.ts';
 import type { RegisterCommands } from '../../src/platform/cli/context.ts';
+import { parseConfig } from '../../src/platform/config.ts';
 import { registerTableRemovals } from '../../src/tables/cli.ts';
 import { runCommand } from '../services/builders/command-line.ts';
 import { testDatabase } from '../services/servers/postgres.ts';
@@ -40,6 +42,12 @@ export const startLoading = async (env: NodeJS.ProcessEnv = {}) => {
       JSON.parse((await lastro(['load', source, '--table', table, '--json', ...args])).stdout),
     rows: async (query: string): Promise<unknown[][]> =>
       (JSON.parse((await lastro(['sql', '--json', query])).stdout) as object[]).map(Object.values),
+    /** Removes a table's property, as if a release without it had written the table. */
+    forget: async (table: string, property: string): Promise<void> => {
+      const config = parseConfig({ LASTRO_HOME: home, ...env });
+      const { lake, close } = await openConfiguredLake({ config, pool: database.pool });
+      await setProperties(lake, table, { [property]: null }).finally(close);
+    },
     close: async (): Promise<void> => {
       await rm(folder, { recursive: true, force: true });
       await database.drop();

@@ -4,6 +4,7 @@ import type { LoadSummary } from '../../src/load/load.ts';
 import type { Deleted } from '../../src/tables/delete.ts';
 import { openInstallation } from '../recovery/installation.ts';
 import { openSnapshots } from '../recovery/snapshots.ts';
+import { asDelivery } from './delivery.ts';
 
 /** An installation with all commands, and shorthands for filling and reading its lake. */
 export const openTableSite = async (store: 'directory' | 's3' = 'directory') => {
@@ -34,7 +35,7 @@ export const openTableSite = async (store: 'directory' | 's3' = 'directory') => 
     lastro,
     file,
     load: async (table: string, text: string, ...flags: string[]) =>
-      lastro<LoadSummary>('load', await file(`${table}.csv`, text), '--table', table, ...flags),
+      lastro<LoadSummary>('load', await file(`${table}.csv`, text), '--table', table, ...asDelivery(flags)),
     delete: (table: string, where: string, ...flags: string[]) =>
       lastro<Deleted>('table', 'delete', table, '--where', where, ...flags),
     /** Returns the sorted values of a column. */

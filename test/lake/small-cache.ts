@@ -88,8 +88,7 @@ export const expectLoadsToWork = async (t: SmallCacheSite, readCost: number): Pr
   expect(upsert.passes).toBeLessThan(readCost + 0.5);
   expect(await t.total('banco.mov', checksum)).toBe(after);
 
-  const append = await load('n,nota\n7,repetida\n9000,outra\n');
-  expect(append.result.notices.join()).toContain('already has the n of 1 appended row');
+  const append = await load('n,nota\n7,repetida\n9000,outra\n', '--append', '--force', '--evolve');
   expect(append.passes).toBeLessThan(0.3);
 
   const rollback = await t.measure(() => t.lastro('load', 'rollback', String(append.result.runId)));

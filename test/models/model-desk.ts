@@ -4,6 +4,7 @@ import { vi } from 'vitest';
 import { loadCommands as loadLakeCommands } from '../../src/lake/cli.ts';
 import { register as loadCommands, registerTableChanges } from '../../src/load/cli.ts';
 import { register as modelCommands } from '../../src/models/cli.ts';
+import { asDelivery } from '../files/delivery.ts';
 import { runCommand } from '../services/builders/command-line.ts';
 import { openDesk } from '../services/builders/desk.ts';
 import { syntheticPortfolio } from './synthetic-portfolio.ts';
@@ -28,7 +29,7 @@ export const openModelDesk = async ({ portfolio = true } = {}) => {
   const load = async (table, csv, ...options) => {
     const file = join(desk.home, `${table}.csv`);
     await writeFile(file, csv);
-    await run(loadCommands, ['load', file, '--table', table, ...options]);
+    await run(loadCommands, ['load', file, '--table', table, ...asDelivery(options)]);
   };
   if (portfolio) await load('credito.carteira', syntheticPortfolio());
   const text = (...args) => run(modelCommands, ['model', ...args]);

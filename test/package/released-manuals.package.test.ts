@@ -27,8 +27,9 @@ const notRunnable = [
  * outlives its release.
  */
 const replaced: Record<string, [before: string, after: string][]> = {
-  // `quarantine list` has one format for every table.
+  // `quarantine list` has one format for every table, and a run's summary omits zeros.
   'docs/data/consolidate.md': [
+    ['0 files already loaded; 0 gaps in the Kafka offsets\n', ''],
     [
       'truncated      8 bytes  b.json#0 at byte 9',
       'consolidate  exemplo.eventos  b.json#0  truncated (at byte 9)',

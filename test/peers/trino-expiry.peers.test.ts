@@ -69,7 +69,7 @@ it('after `table undelete`, Trino refuses to expire snapshots until Lastro has e
 it('the rollback of a replacing load is protected too', async () => {
   await load('e.replaced', 'a,1 b,2', '--constant', 'lote=x');
   const { runId } = await load('e.replaced', 'b,9', '--constant', 'lote=x', '--replace-by', 'lote');
-  await load('e.replaced', 'c,3', '--constant', 'lote=y');
+  await load('e.replaced', 'c,3', '--constant', 'lote=y', '--append');
   await t.lastro(['load', 'rollback', String(runId)]);
 
   await expect(expireOnTrino('e.replaced')).rejects.toThrow('GC is disabled');

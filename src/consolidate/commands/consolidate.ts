@@ -67,7 +67,8 @@ export const consolidateCommand = async (
   const { table, every } = given;
   const entry = declaredOptions(context, table);
   const hasOwnSchema = given.schema !== undefined && entry.schema === undefined;
-  const options = { ...given, isDeclared: followsEntry(entry, location, given), hasOwnSchema };
+  const hasEntry = entry.source !== undefined;
+  const options = { ...given, isDeclared: followsEntry(entry, location, given), hasOwnSchema, hasEntry };
   if (options.fetch === false)
     return (await import('./refresh.ts')).refreshCommand(context, options, limitsOf(options));
 

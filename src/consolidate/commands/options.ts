@@ -8,6 +8,10 @@ export type RunOptions = Partial<ConsolidateInput> & {
   readonly isDeclared?: boolean;
   /** See `ConsolidateRequest.hasOwnSchema`. */
   readonly hasOwnSchema?: boolean;
+  /** Whether `consolidations.yml` has an entry for the table. The entry then decides on its schema. */
+  readonly hasEntry?: boolean;
+  readonly forgetsSchema?: boolean;
+  readonly changedFiles?: 'correction' | 'delivery';
   readonly readBin?: boolean;
   readonly fetch?: boolean;
   readonly dryRun?: boolean;
@@ -40,7 +44,7 @@ export const inputOf = (
   format,
   partition,
   domains: domains && storedFolder(domains),
-  schema: schema && storedFolder(schema),
+  schema: schema ? storedFolder(schema) : undefined,
   waitMb,
   waitMinutes: waitMb && waitMinutes,
   batchMb,

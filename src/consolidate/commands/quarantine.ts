@@ -5,6 +5,8 @@ import { ExpectedError } from '../../platform/errors.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { type CommandDeps, withDeps } from '../dependencies.ts';
 import { entryHadSchema } from '../edits.ts';
+import { loadEventSchemas } from '../parsing/event-schemas.ts';
+import { rememberedSchema } from '../remembered.ts';
 import { replayQuarantine } from '../replay.ts';
 import { type QuarantineFilter, showQuarantined } from '../writing/quarantine.ts';
 import { declaredOptions } from './consolidate.ts';
@@ -49,7 +51,10 @@ export const replayCommand = (context: CliContext, options: QuarantineOptions): 
     // If the table's entry has lost its schema, a new event would be loaded unchecked too.
     const isDeclared = declaredOptions(context, options.table).source !== undefined;
     const isRemoved = isDeclared && (await entryHadSchema(deps.pool, options.table));
-    const schemas = deps.schemas ?? (isRemoved ? [] : undefined);
+    const remembered = isDeclared || deps.schemas ? undefined : await rememberedSchema(deps, options.table);
+    const schemas = remembered
+      ? await loadEventSchemas(remembered)
+      : (deps.schemas ?? (isRemoved ? [] : undefined));
     const replayed = await replayQuarantine({ ...deps, schemas, report }, { ...request, replacement });
     await deps.deliver?.(context.signal);
     const { pieces, rows, stillBad, runId } = replayed;

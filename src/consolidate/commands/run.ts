@@ -5,13 +5,16 @@ import { showBytes } from '../../shared/bytes.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { type Consolidated, type ConsolidateRequest, consolidate, planOnly } from '../consolidate.ts';
-import { withDeps } from '../dependencies.ts';
+import { type CommandDeps, withDeps } from '../dependencies.ts';
+import { storedFolder } from '../domains/stored-folder.ts';
 import type { Delivered } from '../feedback/deliver.ts';
 import { ignoredNotices } from '../ignored-files.ts';
 import type { Limits } from '../limits.ts';
+import { loadEventSchemas } from '../parsing/event-schemas.ts';
 import type { Plan } from '../plan.ts';
 import { openProgress } from '../progress.ts';
 import type { Readers } from '../reading/pool.ts';
+import { rememberedSchema } from '../remembered.ts';
 import { parsePartitionBy } from '../writing/tables.ts';
 import { inputOf, type RunOptions } from './options.ts';
 
@@ -29,10 +32,29 @@ const buildRequest = (options: RunOptions, started: Started): ConsolidateRequest
     isDeclared: options.isDeclared,
     hasOwnSchema: options.hasOwnSchema,
     readBin: options.readBin,
+    changedFiles: options.changedFiles,
     format: options.format,
     input: inputOf(started.source.url, started.table, options),
     partitionBy: partition === undefined ? undefined : parsePartitionBy(partition),
     wait: waitMb === undefined ? undefined : { bytes: waitMb * 1e6, forMs: waitMinutes * 60_000 },
+  };
+};
+
+/** Returns a run's schemas, and the path that its table remembers afterwards. */
+const chooseSchemas = async (
+  deps: CommandDeps,
+  table: string,
+  { schema, hasEntry, hasOwnSchema, forgetsSchema }: RunOptions,
+): Promise<Pick<CommandDeps, 'schemas'> & Pick<ConsolidateRequest, 'schemaPath'>> => {
+  const path = schema ?? (hasEntry || forgetsSchema ? undefined : await rememberedSchema(deps, table));
+  if (path === undefined) {
+    return { schemas: undefined, schemaPath: null };
+  }
+
+  const isForOneRun = hasEntry && hasOwnSchema;
+  return {
+    schemas: deps.schemas ?? (await loadEventSchemas(path)),
+    schemaPath: isForOneRun ? undefined : storedFolder(path),
   };
 };
 
@@ -57,7 +79,11 @@ export const runOnce = (
   return withDeps(context, options, async (deps) => {
     const progress = openProgress(context.stderr);
     try {
-      const consolidated = await consolidate({ ...deps, limits: started.limits, report: progress }, request);
+      const { schemas, schemaPath } = await chooseSchemas(deps, started.table, options);
+      const consolidated = await consolidate(
+        { ...deps, schemas, limits: started.limits, report: progress },
+        { ...request, schemaPath },
+      );
       if (deps.deliver) await deliverAndReport(deps.deliver, progress.notice);
       return describeRun(started.table, consolidated);
     } catch (error) {
@@ -130,9 +156,13 @@ const describeRun = (
     ({ table, rows, state, partitions }) =>
       `${table}: ${plainCount(rows, 'row')}, ${state}${partitions ? `; ${describePartitions(partitions)}` : ''}`,
   );
+  const remarks = [
+    ...(skipped > 0 ? [`${plainCount(skipped, 'file')} already loaded`] : []),
+    ...(gaps > 0 ? [`${plainCount(gaps, 'gap')} in the Kafka offsets`] : []),
+  ];
   const lines = [
     `${runId}: ${loaded}`,
-    `${plainCount(skipped, 'file')} already loaded; ${plainCount(gaps, 'gap')} in the Kafka offsets`,
+    ...(remarks.length > 0 ? [remarks.join('; ')] : []),
     `${showBytes(summary.bytesIn)} → ${showBytes(summary.bytesOut)} in ${plainCount(summary.dataFiles, 'data file')}, ${summary.seconds} s, snapshot ${summary.snapshotId ?? 'none'}`,
     ...built,
     ...notices,

@@ -1,11 +1,13 @@
 import { staleReaders } from '../../lake/lake.ts';
 import { type CliContext, write, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/errors.ts';
-import { listRuns, type Run } from '../../platform/jobs/runs.ts';
+import { findRun, listRuns, type Run } from '../../platform/jobs/runs.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { withDeps } from '../dependencies.ts';
+import { latestDomains } from '../remembered.ts';
 import { previewRollback, rollbackRun } from '../rollback.ts';
 import { consolidateKinds, type Summary } from '../runs.ts';
+import { declaredOptions } from './consolidate.ts';
 
 /** `lastro consolidate runs` */
 export const runsCommand = async (
@@ -32,13 +34,23 @@ const showRun = ({ runId, state, table, startedAt, counts, error }: ReturnType<t
   return [runId, state.padEnd(11), startedAt.toISOString(), table, outcome].join('  ');
 };
 
+/** Returns the folder of domains that a run's table is usually refreshed from. */
+const usualDomains = async (context: CliContext, runId: string): Promise<string | undefined> => {
+  const db = await context.postgres();
+  const run = await findRun(db, runId);
+  if (!run) return undefined;
+
+  const entry = declaredOptions(context, run.subject);
+  return entry.source === undefined ? latestDomains(db, run.subject) : entry.domains;
+};
+
 /** `lastro consolidate rollback` */
-export const rollbackCommand = (
+export const rollbackCommand = async (
   context: CliContext,
   runId: string,
   { domains, dryRun, json }: { domains?: string; dryRun?: boolean; json?: boolean },
 ): Promise<void> =>
-  withDeps(context, { domains }, async (deps) => {
+  withDeps(context, { domains: domains ?? (await usualDomains(context, runId)) }, async (deps) => {
     const undone = dryRun
       ? await previewRollback(deps, runId)
       : await rollbackRun(deps, { runId, signal: context.signal });

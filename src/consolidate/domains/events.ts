@@ -23,27 +23,33 @@ const payloadSql: Readonly<Record<Dialect, string>> = {
   portable: '',
 };
 
-/** The payload or, if it is a string that holds JSON, that JSON. */
-const decoded = `CASE WHEN json_type(payload) = 'VARCHAR'
-  THEN coalesce(TRY_CAST(payload ->> '$' AS JSON), payload) ELSE payload END`;
+/**
+ * Decodes events that were written as JSON strings, and gives each element of an array its own row. It changes only the
+ * rows that meet the SQL condition `applies`.
+ */
+const unwrapped = (events: string, applies = 'true'): string => {
+  const decoded = `CASE WHEN ${applies} AND json_type(payload) = 'VARCHAR'
+    THEN coalesce(TRY_CAST(payload ->> '$' AS JSON), payload) ELSE payload END`;
+  const elements = `CASE WHEN ${applies} AND json_type(payload) = 'ARRAY' THEN json_extract(payload, '$[*]') ELSE [payload] END`;
 
-const elements = `CASE WHEN json_type(payload) = 'ARRAY' THEN json_extract(payload, '$[*]') ELSE [payload] END`;
-
-/** Decodes events that were written as JSON strings, and gives each element of an array its own row. */
-const unwrapped = (events: string): string =>
-  [
+  return [
     `* REPLACE (${decoded} AS payload)`,
     `* REPLACE (${elements} AS payload)`,
     '* REPLACE (unnest(payload) AS payload), unnest(range(len(payload))) AS element',
     `* REPLACE (${decoded} AS payload)`,
     '* REPLACE (coalesce(CAST(payload AS VARCHAR), document) AS document)',
   ].reduce((from, columns) => `SELECT ${columns} FROM (${from}) e`, events);
+};
 
-/** The relation `events` that a domain reads. `exceptRun` leaves out the events of one run. */
+/** Unwraps the events of some topics, and adds no column, so that a domain's `SELECT *` keeps its columns. */
+const unwrappedIn = (events: string, topics: readonly string[]): string =>
+  `SELECT * EXCLUDE (element) FROM (${unwrapped(events, `coalesce(topic, '') IN (${topics.map(quoteText).join(', ')})`)}) e`;
+
+/** The relation `events` that a domain reads. `exceptRun` leaves out the events of one run. See wrapped-topics.ts for `wrapped`. */
 export const eventsInput = (
   table: string,
   { unwrap, zone }: Domain,
-  exceptRun?: string,
+  { exceptRun, wrapped = [] }: { exceptRun?: string | undefined; wrapped?: readonly string[] } = {},
 ): NonNullable<SqlModel['input']> => ({
   name: 'events',
   table,
@@ -63,7 +69,8 @@ export const eventsInput = (
     ];
 
     const events = `SELECT e.*, ${day} AS day${payloadSql[dialect]} FROM ${rows} e WHERE ${conditions.join(' AND ')}`;
-    return unwrap ? unwrapped(events) : events;
+    if (unwrap) return unwrapped(events);
+    return wrapped.length > 0 ? unwrappedIn(events, wrapped) : events;
   },
 });
 

@@ -22,6 +22,7 @@ import {
 } from '../../lake/lake.ts';
 import { eventsInput, grouping, hasColumn, isByIngestionDay } from './events.ts';
 import type { Domain } from './models.ts';
+import { wrappedTopics } from './wrapped-topics.ts';
 
 export type DomainNode = {
   readonly domain: Domain;
@@ -158,8 +159,12 @@ export const domainNode = async (
   const otherTables = [...new Set([...joined, ...tests.flatMap(({ reads }) => reads), ...ofAlerts])];
   const { incremental, warning } = await partitioningOf(deps, eventsTable, domain, joined);
 
+  // Only DuckDB can unwrap. A domain in Trino's dialect decodes its documents itself.
+  const wrapped = domain.dialect === 'trino' ? [] : wrappedTopics(await findTable(deps.lake, eventsTable));
+
   const model: SqlModel = {
     ...domain,
+    ...(wrapped.length > 0 && { dialect: 'duckdb' }),
     table,
     label: `domain ${domain.name}`,
     owner: `domains of ${eventsTable}`,
@@ -167,7 +172,7 @@ export const domainNode = async (
     tests,
     allowNullKey: false,
     incremental,
-    input: { ...eventsInput(eventsTable, domain, exceptRun), otherTables: joined },
+    input: { ...eventsInput(eventsTable, domain, { exceptRun, wrapped }), otherTables: joined },
   };
   return { domain, model, otherTables, warnings: warning ? [...domain.warnings, warning] : domain.warnings };
 };

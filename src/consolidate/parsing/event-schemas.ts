@@ -16,10 +16,14 @@ type EventSchema = SchemaWithReferences & {
 /** Plain JSON, because it is sent to threads and to other workers. A schema without a topic applies to every document. */
 export type EventSchemas = readonly (EventSchema & { readonly topic?: string })[];
 
-/** Returns the first rule of its topic's schema that a well-formed document breaks. */
+/**
+ * Returns the first rule of its topic's schema that a well-formed document breaks. Calls `onWrapped` if the schema
+ * accepts the events inside the document, and not the document itself.
+ */
 export type CheckEvent = (
   topic: string | null | undefined,
   piece: PieceWithBytes,
+  onWrapped?: () => void,
 ) => ParseFailure | undefined;
 
 export const schemaSuffix = '.schema.json';
@@ -164,10 +168,14 @@ const decoded = (value: unknown): unknown => {
 };
 
 /**
- * Checks a document. If the schema expects another type, it checks the events inside, as `-- unwrap: true` reads them:
+ * Checks a document. If the schema expects another type, it checks the events inside, as domains then read them:
  * the JSON in a string, and each element of an array.
  */
-const firstError = (validate: ValidateFunction, document: unknown): ErrorObject | undefined => {
+const firstError = (
+  validate: ValidateFunction,
+  document: unknown,
+  onWrapped?: () => void,
+): ErrorObject | undefined => {
   const isOtherType = (error: ErrorObject | undefined): boolean =>
     error?.keyword === 'type' && error.instancePath === '';
 
@@ -178,17 +186,15 @@ const firstError = (validate: ValidateFunction, document: unknown): ErrorObject 
 
   const payload = decoded(document);
   const inner = payload === document ? outer : errorOf(validate, payload);
-  if (!isOtherType(inner) || !Array.isArray(payload) || payload.length === 0) {
-    return inner;
-  }
-
-  for (const element of payload) {
-    const error = errorOf(validate, decoded(element));
-    if (error) {
-      return error;
-    }
-  }
-  return undefined;
+  const isBatch = isOtherType(inner) && Array.isArray(payload) && payload.length > 0;
+  const error = isBatch
+    ? payload
+        .values()
+        .map((element) => errorOf(validate, decoded(element)))
+        .find(Boolean)
+    : inner;
+  if (!error) onWrapped?.();
+  return error;
 };
 
 export const openEventCheck = async (schemas: EventSchemas): Promise<CheckEvent> => {
@@ -200,9 +206,13 @@ export const openEventCheck = async (schemas: EventSchemas): Promise<CheckEvent>
     })),
   );
 
-  return (topic, { bytes, from, to }) => {
+  return (topic, { bytes, from, to }, onWrapped) => {
     const check = schemaOfTopic(checks, topic);
-    const error = check && firstError(check.validate, JSON.parse(bytes.toString('utf8', from, to)));
+    if (!check) return undefined;
+
+    const document: unknown = JSON.parse(bytes.toString('utf8', from, to));
+    const isTombstone = document === null && topic != null;
+    const error = isTombstone ? undefined : firstError(check.validate, document, onWrapped);
     return error && { reason: `schema: ${describe(check.text, error)}`, position: from };
   };
 };

@@ -40,8 +40,9 @@ export type BatchReading = {
   readonly documents: number;
   readonly quarantined: number;
   readonly reasons: Readonly<Record<string, number>>;
-  /** Number of documents that are JSON strings or arrays. */
+  /** See `ChunkResult`. */
   readonly wrapped: number;
+  readonly wrappedTopics: ReadonlySet<string>;
   /** Number of CloudWatch Logs files that were read as plain JSON. */
   readonly logFiles: number;
   readonly unread: readonly UnreadFile[];
@@ -272,6 +273,7 @@ const gather = ({ files }: Batch) => {
   const hashes = new Uint8Array(files.length * hashBytes);
   const unread: UnreadFile[] = [];
   let wrapped = 0;
+  const wrappedTopics = new Set<string>();
   let logFiles = 0;
   const reasons: Record<string, number> = {};
   let quarantined = 0;
@@ -282,6 +284,7 @@ const gather = ({ files }: Batch) => {
       hashes.set(result.hashes, from * hashBytes);
       quarantined += sum(result.quarantined);
       wrapped += result.wrapped;
+      for (const topic of result.wrappedTopics) wrappedTopics.add(topic);
       logFiles += result.logFiles;
       for (const [reason, count] of Object.entries(result.reasons)) {
         reasons[reason] = (reasons[reason] ?? 0) + count;
@@ -298,6 +301,7 @@ const gather = ({ files }: Batch) => {
       quarantined,
       reasons,
       wrapped,
+      wrappedTopics,
       logFiles,
       unread,
     }),

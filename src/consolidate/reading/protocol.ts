@@ -66,8 +66,10 @@ export type ChunkResult = {
   /** Concatenated content hashes, `hashBytes` per file. */
   readonly hashes: Uint8Array;
   readonly bytes: number;
-  /** Number of documents that are JSON strings or arrays. */
+  /** Number of documents that are JSON strings or arrays, outside `wrappedTopics`. */
   wrapped: number;
+  /** The topics whose schema accepted the events inside a document; '' stands for files without a topic. */
+  readonly wrappedTopics: Set<string>;
   /** Number of CloudWatch Logs files that were read as plain JSON. */
   logFiles: number;
   readonly reasons: Record<string, number>;

@@ -122,9 +122,12 @@ export const createReadWork = (limits: ReadLimits) => {
     const position = result.documents[index] ?? 0;
     result.documents[index] = position + 1;
 
-    const fault = parseFailure ?? check?.(object.kafka?.topic, { bytes, from, to });
+    const topic = object.kafka?.topic;
+    const fault =
+      parseFailure ?? check?.(topic, { bytes, from, to }, () => result.wrappedTopics.add(topic ?? ''));
     if (!fault) {
-      if (bytes[from] === quote || bytes[from] === openingBracket) result.wrapped++;
+      const isWrapped = bytes[from] === quote || bytes[from] === openingBracket;
+      if (isWrapped && !result.wrappedTopics.has(topic ?? '')) result.wrapped++;
       events.document(object, position, bytes, from, to);
       return;
     }

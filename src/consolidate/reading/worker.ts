@@ -75,6 +75,7 @@ const readChunk = async (readFiles: ReadFiles, id: number, chunk: ReadChunk): Pr
     hashes: new Uint8Array(count * hashBytes),
     bytes: chunk.sizes.reduce((sum, size) => sum + size, 0),
     wrapped: 0,
+    wrappedTopics: new Set(),
     logFiles: 0,
     reasons: {},
     problems: [],

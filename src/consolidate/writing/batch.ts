@@ -1,19 +1,25 @@
-import { type CommitDeps, commit, type Table } from '../../lake/lake.ts';
+import { type CommitDeps, commit, type RewriteDeps, type Table } from '../../lake/lake.ts';
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
 import { maskText } from '../../shared/mask.ts';
 import { sumOf } from '../../shared/sum.ts';
-import { changedDay } from '../domains/events.ts';
+import { appendTags } from '../domains/wrapped-topics.ts';
 import { queueFeedback } from '../feedback/queue.ts';
 import type { BatchBody } from '../feedback/schemas.ts';
 import { type Batch, enumerate } from '../plan.ts';
 import type { BatchReading } from '../reading/pool.ts';
 import { fileStates } from '../reading/protocol.ts';
 import { batchCommitId, type Summary, type TableRun } from '../runs.ts';
+import { findCorrected, removalsOf, retireVersions } from './changed-files.ts';
 import { batchOffsets, ingestedOffsets, storeOffsets, type TopicOffsets } from './offsets.ts';
-import { type BatchFacts, type WriteDeps, writeEvents, writeQuarantine } from './parquet.ts';
+import { type BatchFacts, stagedQueries, type WriteDeps, writeEvents, writeQuarantine } from './parquet.ts';
 import { formerSourcesOfRun, ingestedHere, storeIngested } from './processed-objects.ts';
 import { rewrittenKeys } from './repeated-lines.ts';
 import { quarantineTable } from './tables.ts';
+
+const without = (keys: readonly string[], others: readonly string[]): string[] => {
+  const excluded = new Set(others);
+  return keys.filter((key) => !excluded.has(key));
+};
 
 /**
  * Writes a batch as Parquet files for the events and quarantine tables. The files are stored but not yet
@@ -30,7 +36,16 @@ export const writeBatch = async (
   const before = await ingestedOffsets(deps.pool, tables.name, offsets);
   const within = offsets.map(({ repeated, ...place }) => ({ ...place, ranges: repeated }));
   const overlaps = [...before, ...within.filter(({ ranges }) => ranges.length > 0)];
-  const rewritten = rewrittenKeys(batch, reading);
+  const readAgain = rewrittenKeys(batch, reading);
+  const ofKafka = rewrittenKeys(batch, reading, { onlyKafka: true });
+  const staged = readAgain.length > 0 ? stagedQueries(reading, facts) : undefined;
+  const compared = { sourceUrl: facts.sourceUrl, keys: without(readAgain, ofKafka) };
+  const corrected = staged ? await findCorrected(deps, tables.events, { ...staged, ...compared }) : [];
+
+  const rewritten = without(
+    readAgain,
+    corrected.map(({ key }) => key),
+  );
   const formerSources = rewritten.length > 0 ? await formerSourcesOfRun(deps.pool, facts.runId) : [];
   const events = await writeEvents(
     deps,
@@ -41,10 +56,9 @@ export const writeBatch = async (
   );
   const quarantine = await writeQuarantine(deps, tables.quarantine, reading, facts);
   const overwritten =
-    formerSources.length > 0
-      ? await ingestedHere(deps.pool, tables.name, facts.sourceUrl, rewritten)
-      : rewritten;
-  return { batch, reading, offsets, before, events, quarantine, overwritten };
+    formerSources.length > 0 ? await ingestedHere(deps.pool, tables.name, facts.sourceUrl, ofKafka) : ofKafka;
+  const tags = appendTags(tables.events, facts.ingestedAt, reading.wrappedTopics);
+  return { batch, reading, offsets, before, events, quarantine, overwritten, corrected, tags };
 };
 
 type WrittenBatch = Awaited<ReturnType<typeof writeBatch>>;
@@ -57,7 +71,7 @@ export type BatchCounts = {
   readonly files: number;
   /** Number of files overwritten with the same content since they were ingested. */
   readonly unchanged: number;
-  /** Number of files overwritten with different content. Only their new documents are ingested. */
+  /** Number of Kafka files overwritten with different content. Only their new documents are ingested. */
   readonly rewritten: number;
   /** Number of files that could not be read and are deferred to a later run. */
   readonly unread: number;
@@ -154,7 +168,7 @@ export type CommitBatch = {
  * @throws OffsetConflictError
  */
 export const commitBatch = async (
-  deps: CommitDeps,
+  deps: CommitDeps & RewriteDeps,
   { run, index, written, feedbackTopic }: CommitBatch,
   also: (tx: Tx, committed: CommittedBatch) => Promise<void>,
 ): Promise<CommittedBatch> => {
@@ -168,7 +182,8 @@ export const commitBatch = async (
   const request = { fence: run.fence, id: batchCommitId(run.runId, index), runId: run.runId };
   const { file } = written.events;
   const changes = [
-    { table: run.table, append: file ? [file] : [], ...changedDay(run.at) },
+    ...removalsOf(deps, { table: run.table, id: request.id }, written.corrected),
+    { table: run.table, append: file ? [file] : [], ...written.tags },
     { table: quarantineTable(run.table), append: written.quarantine.file ? [written.quarantine.file] : [] },
   ];
   return commit(deps, request, changes, async (tx, { snapshots }) => {
@@ -177,6 +192,7 @@ export const commitBatch = async (
       const taken = await ingestedOffsets(tx, run.table, written.offsets);
       if (countOffsets(taken) !== countOffsets(written.before)) throw new OffsetConflictError();
     }
+    await retireVersions(tx, run, written.corrected);
     await storeIngested(tx, run, index, written.batch, written.reading);
     await storeOffsets(tx, run, index, written.offsets);
     const committed = { counts, snapshotId: snapshots[run.table] ?? null };

@@ -82,6 +82,17 @@ const quarantineQuery = (staged: string, facts: BatchFacts): string =>
            reason, fault_at, from_hex(coalesce(raw, '')) AS raw, raw_bytes, raw_cut = 1 AS raw_cut, content_hash
          FROM ${staged})`;
 
+/** Returns SELECTs of a batch's valid and invalid documents, or undefined if it has no valid one. */
+export const stagedQueries = (
+  reading: BatchReading,
+  facts: BatchFacts,
+): { events: string; quarantine: string | undefined } | undefined => {
+  const events = stagedRelation(reading.events, eventFields, reading.longestLine);
+  const quarantine = stagedRelation(reading.quarantine, quarantineFields, reading.longestRaw);
+  if (!events) return undefined;
+  return { events: eventsQuery(events, facts), quarantine: quarantine && quarantineQuery(quarantine, facts) };
+};
+
 export type WriteDeps = RewriteDeps & { readonly screening: Screening };
 
 /** `leftOut` counts the documents that were erased before. */

@@ -88,7 +88,7 @@ describe('quarantine', () => {
     for (const { key, before } of files) await fixture.put(key, before);
     await fixture.run();
     for (const { key, after } of files) await fixture.put(key, after, 5);
-    await fixture.run();
+    await consolidate(fixture.deps, { source: await fixture.source(), table, changedFiles: 'delivery' });
 
     for (const { key, rows } of files) {
       const request = { table, filter: { key }, replacement: Buffer.from(whole) };

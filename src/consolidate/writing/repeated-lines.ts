@@ -29,10 +29,14 @@ export const insertRows = async (
  * Returns the keys of objects previously ingested with different content, such as files that grew or were
  * read half-written.
  */
-export const rewrittenKeys = ({ files }: Batch, { states }: Pick<BatchReading, 'states'>): string[] => {
+export const rewrittenKeys = (
+  { files }: Batch,
+  { states }: Pick<BatchReading, 'states'>,
+  { onlyKafka = false } = {},
+): string[] => {
   const keys: string[] = [];
   for (const [index, file] of enumerate(files))
-    if (file.knownHashes.length > 0 && states[index] === fileStates.taken)
+    if (file.knownHashes.length > 0 && states[index] === fileStates.taken && (file.kafka || !onlyKafka))
       keys.push(`${file.folder}${file.name}`);
   return keys;
 };

@@ -15,7 +15,7 @@ import { prepareWork } from '../../platform/jobs/work.ts';
 import { addressOf } from '../../platform/postgres/pool.ts';
 import { hasEmbeddedDatabase } from '../../recovery/recovery.ts';
 import { tableRetentionRun } from '../../tables/jobs.ts';
-import { behindCauses, knownFiles, tablesBehind } from '../../transforms/transforms.ts';
+import { behindCauses, knownFiles, recordedRemovals, tablesBehind } from '../../transforms/transforms.ts';
 import { allWork, type WorkDeps } from '../queues.ts';
 import { openJobDeps, prepareWorker } from './data-jobs.ts';
 import { requireDataSecrets } from './data-secrets.ts';
@@ -59,6 +59,7 @@ const doDueWork = async (
     signal: stopping,
   };
 
+  const removedBefore = await recordedRemovals(parts.db);
   await prepareWorker(deps);
   const { taken, lacking } = await prepareWork<WorkDeps>(deps, allWork);
   const order = openPassOrder(deps, taken);
@@ -73,7 +74,7 @@ const doDueWork = async (
   // The Terraform example's alarm counts these lines.
   parts.log.info({ runs: runs.length, stopped }, 'pass finished');
 
-  const notices = await passNotices({ deps, taken, graph: order.graph });
+  const notices = await passNotices({ deps, taken, graph: order.graph, removedBefore });
   if (stopped) notices.push('Stopped at --max-minutes. The next pass continues.');
   if (parts.config.LASTRO_STREAMS?.length)
     notices.push('Streams (LASTRO_STREAMS) were not read: they need a permanent worker.');
@@ -122,11 +123,18 @@ export const onceCommand = (context: CliContext, flags: OnceFlags, limit: TimeLi
     const createsDatabase = !config.DATABASE_URL && !hasEmbeddedDatabase(config.LASTRO_HOME);
     const databaseUrl = addressOf(await context.postgres());
 
-    return withOpened(openDataParts({ config, databaseUrl }, { isPermanent: false }), async (parts) => {
-      const lease = runLeaseFor({ pool: parts.db, signal: context.signal }, 'worker', 'once');
-      const passed = await whenFree(lease, ({ signal }) => doDueWork(parts, signal, limit), limit.timeUp);
-      if (flags.check && createsDatabase) await requireDefinitions(parts, passed);
+    // The text already says what the pass did, so its JSON logs need --json or a stated level.
+    const isQuiet = !flags.json && config.LASTRO_LOG_LEVEL === 'info' && !process.env['LASTRO_LOG_LEVEL'];
+    const logged = isQuiet ? { ...config, LASTRO_LOG_LEVEL: 'warn' as const } : config;
 
-      return describePass(passed);
-    });
+    return withOpened(
+      openDataParts({ config: logged, databaseUrl }, { isPermanent: false }),
+      async (parts) => {
+        const lease = runLeaseFor({ pool: parts.db, signal: context.signal }, 'worker', 'once');
+        const passed = await whenFree(lease, ({ signal }) => doDueWork(parts, signal, limit), limit.timeUp);
+        if (flags.check && createsDatabase) await requireDefinitions(parts, passed);
+
+        return describePass(passed);
+      },
+    );
   });

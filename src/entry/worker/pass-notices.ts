@@ -19,6 +19,8 @@ export type FinishedPass = {
   readonly taken: readonly Work<WorkDeps>[];
   /** Returns the lake's definitions, which are read once. A pass in which no table was due has not read them yet. */
   readonly graph: () => Promise<readonly LakeNode[]>;
+  /** The tables that had lost their definitions before this pass. */
+  readonly removedBefore: readonly string[];
 };
 
 type NoticeSource = (pass: FinishedPass) => Promise<readonly string[]>;
@@ -31,7 +33,7 @@ const noticeSources: readonly NoticeSource[] = [
   },
   async ({ deps, taken }) => (taken.includes(pipelineRun) ? notYetDue(deps) : []),
   async ({ deps, taken }) => (taken.includes(pipelineRun) ? outdatedNotices(deps) : []),
-  ({ deps }) => removalNotices(deps),
+  ({ deps, removedBefore }) => removalNotices(deps, removedBefore),
   ({ deps: { config, env, db, openLake } }) =>
     withOpened(openLake(), async ({ lake }) => {
       const warnings = await definitionWarnings(

@@ -48,6 +48,7 @@ export type AmountCheck = {
   readonly add: (bill: Bill) => void;
   /** Says in one line whether the trailer's amounts agree with the bills. Empty if it states none. */
   readonly notes: (trailer: string) => string[];
+  readonly disagreement: (trailer: string) => string | undefined;
 };
 
 export const openAmountCheck = (bank: string, width: number): AmountCheck => {
@@ -62,18 +63,23 @@ export const openAmountCheck = (bank: string, width: number): AmountCheck => {
         total.sum += centsOf(bill, 'valor');
   };
 
-  const notes = (trailer: string): string[] => {
-    const stated = totals
+  const statedIn = (trailer: string) =>
+    totals
       .map((total) => ({ ...total, cents: decimalOf(trailer.slice(...boundsOf(total.at)), 0) ?? 0n }))
       .filter(({ cents }) => cents !== 0n);
-    const wrong = stated.find(({ cents, sum }) => cents !== sum);
 
-    if (!wrong) return stated.length > 0 ? ['the sum of valor in trailer agrees with the records'] : [];
+  const disagreement = (trailer: string): string | undefined => {
+    const wrong = statedIn(trailer).find(({ cents, sum }) => cents !== sum);
+    if (!wrong) return undefined;
+
     const bills = wrong.movement ? ` with movimento ${wrong.movement}` : '';
-    return [
-      `the sum of valor in trailer DISAGREES: it states ${decimalText(wrong.cents, 2)} at ${wrong.at}, but the records${bills} give ${decimalText(wrong.sum, 2)}`,
-    ];
+    return `the sum of valor in trailer DISAGREES: it states ${decimalText(wrong.cents, 2)} at ${wrong.at}, but the records${bills} give ${decimalText(wrong.sum, 2)}`;
   };
 
-  return { add, notes };
+  const notes = (trailer: string): string[] =>
+    statedIn(trailer).length > 0
+      ? [disagreement(trailer) ?? 'the sum of valor in trailer agrees with the records']
+      : [];
+
+  return { add, notes, disagreement };
 };

@@ -11,7 +11,7 @@ const read = async (name: string, text: string, options: TableOptions = {}) => {
   const records = rows.map(({ cells }) =>
     Object.fromEntries(header.map((title, at) => [title, cellText(cells[at])])),
   );
-  return { header, records, notes: assumptions.notes ?? [] };
+  return { header, records, notes: assumptions.notes ?? [], disagreement: assumptions.disagreement };
 };
 
 describe('balances in an OFX statement', () => {
@@ -161,7 +161,10 @@ describe('CNAB returns', () => {
     ['237', { 63: cents(0, 12), 92: cents(100_000, 12) }, 'agrees with the records'],
     ['237', { 63: cents(500, 12) }, 'the records with movimento 02 give 0.00'],
   ])('one line compares the rows with the sum in the trailer of bank %s', async (bank, trailer, note) => {
-    expect((await read400(bank, {}, trailer)).notes.at(-1)).toContain(note);
+    const { notes, disagreement } = await read400(bank, {}, trailer);
+
+    expect(notes.at(-1)).toContain(note);
+    expect(disagreement).toBe(note.startsWith('agrees') ? undefined : notes.at(-1));
   });
 
   it("a company's CNPJ may start with a letter", async () => {

@@ -96,7 +96,7 @@ const openCnab = async (source: Source, options: RecordOptions): Promise<Records
     header: columns.map(([name]) => name),
     types: columns.map(([, field]) => typeOfField(field)),
     batches: batches(),
-    facts: () => ({ ...records.facts(), notes: notes() }),
+    facts: () => ({ ...records.facts(), notes: notes(), disagreement: amounts.disagreement(lastLine) }),
   };
 };
 

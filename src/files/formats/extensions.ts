@@ -2,8 +2,8 @@
 // query without files do not load the readers.
 
 /**
- * A folder load reads only the first of these groups that the folder contains, because exports often lie beside their
- * CSV copy or a manifest.
+ * A folder load reads the first of these groups that the folder contains. Exports often lie beside their CSV copy or a
+ * manifest, so it reads the files of later groups only if they have the same columns.
  */
 export const extensionGroups: readonly (readonly string[])[] = [
   ['csv', 'tsv', 'txt', 'xlsx', 'parquet', 'ndjson', 'jsonl'],

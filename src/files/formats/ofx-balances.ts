@@ -63,6 +63,8 @@ export type BalanceCheck = {
   readonly endStatement: (ledger?: { line: number; cents: bigint }) => void;
   /** Says which entries are balances, and in one line whether the transactions agree with them. */
   readonly notes: (areKept: boolean) => string[];
+  /** A disagreement among the listed balances. LEDGERBAL proves none, since many banks write today's balance there. */
+  readonly provedDisagreement: () => string | undefined;
 };
 
 const maxLinesNamed = 10;
@@ -74,6 +76,7 @@ export const openBalanceCheck = (): BalanceCheck => {
   const balances: Balance[] = [];
   let lastDay = beforeAll;
   let [compared, disagreement] = [0, undefined as string | undefined];
+  let proved: string | undefined;
 
   const add = (entry: Entry): boolean => {
     const { line, cents } = entry;
@@ -95,6 +98,7 @@ export const openBalanceCheck = (): BalanceCheck => {
 
   const endStatement: BalanceCheck['endStatement'] = (ledger) => {
     const days = [...movements.keys(), ...balances.map(({ day }) => day)].sort();
+    proved ??= firstDisagreement(balances, movements);
     if (ledger) balances.push({ ...ledger, day: days.at(-1) ?? beforeAll });
 
     if (balances.length > 1) compared += balances.length;
@@ -112,9 +116,11 @@ export const openBalanceCheck = (): BalanceCheck => {
 
     return [
       ...(lines.length > 0 && !areKept ? [skipped] : []),
-      ...(compared > 0 ? [disagreement ?? `the ${compared} balances agree with the transactions`] : []),
+      ...(compared > 0
+        ? [proved ?? disagreement ?? `the ${compared} balances agree with the transactions`]
+        : []),
     ];
   };
 
-  return { add, endStatement, notes };
+  return { add, endStatement, notes, provedDisagreement: () => proved };
 };

@@ -199,7 +199,8 @@ const openOfx = async (source: Source, options: RecordOptions & LayoutOptions): 
     batches,
     facts: () => {
       const notes = balances.notes(keepTotals);
-      return { format: 'ofx', encoding: decoder.encoding, ...(notes.length > 0 && { notes }) };
+      const disagreement = balances.provedDisagreement();
+      return { format: 'ofx', encoding: decoder.encoding, disagreement, ...(notes.length > 0 && { notes }) };
     },
     [Symbol.asyncDispose]: async () => void (await batches.return(undefined)),
   };

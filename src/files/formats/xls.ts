@@ -6,6 +6,7 @@ import { chunksOf, type Source } from '../../platform/io/source.ts';
 import { repeatMerged } from '../tables/merged.ts';
 import type { RecordOptions, Records } from '../tables/records.ts';
 import { type Row, tableLimits } from '../tables/rows.ts';
+import { withinTextLimit } from '../tables/text-limit.ts';
 import { readStream } from '../xls/compound-file.ts';
 import { readGlobals, readSheet } from '../xls/workbook.ts';
 import type { FileFormat } from './format.ts';
@@ -49,9 +50,10 @@ const openSheet = async (source: Source, options: RecordOptions): Promise<Record
     const sheet = chooseSheet(source, workbook.sheets, options.sheet);
     const { rows, merged } = readSheet(stream, workbook, sheet);
     const sheets = workbook.sheets.map(({ name, hidden }) => ({ name, hidden }));
+    const stored = withinTextLimit(source, batchesOf(rows));
     return {
       facts: () => ({ format: 'xls', sheet: sheet.name, sheets }),
-      batches: options.repeatMerged === true ? repeatMerged(batchesOf(rows), merged) : batchesOf(rows),
+      batches: options.repeatMerged === true ? repeatMerged(stored, merged) : stored,
       merged: options.repeatMerged ? merged : [],
       [Symbol.asyncDispose]: async () => {},
     };

@@ -4,6 +4,7 @@ import type { Source } from '../../platform/io/source.ts';
 import { isZip, openZip } from '../../platform/io/zip.ts';
 import { repeatMerged } from '../tables/merged.ts';
 import type { RecordOptions, Records } from '../tables/records.ts';
+import { withinTextLimit } from '../tables/text-limit.ts';
 import { readMergedRanges } from '../xlsx/merged.ts';
 import { sheetRecords } from '../xlsx/records.ts';
 import { readWorkbook, type Sheet } from '../xlsx/workbook.ts';
@@ -45,7 +46,7 @@ const openSheet = async (source: Source, options: RecordOptions): Promise<Record
   const sheet = chooseSheet(source, sheets, wanted);
 
   const merged = options.repeatMerged ? await readMergedRanges(source.name, sheet) : [];
-  const stored = sheetRecords(source.name, workbook, sheet);
+  const stored = withinTextLimit(source, sheetRecords(source.name, workbook, sheet));
   const batches = merged.length > 0 && options.repeatMerged === true ? repeatMerged(stored, merged) : stored;
   cleanup.defer(async () => void (await batches.return(undefined)));
   const owned = cleanup.move();

@@ -81,6 +81,8 @@ export type Column = {
   readonly dateOrder?: DateOrder;
   /** True if the column's own values rule out any other decimal mark or date order. */
   readonly proved?: true;
+  /** True if nothing but the titles or the usual practice suggests the date order. */
+  readonly isOrderGuessed?: true;
   /**
    * Whether the values are written with a percent sign. Undefined if they are all zeros, or are stored as
    * numbers rather than text.

@@ -49,8 +49,18 @@ const mainKind = ({ counts }: Profile): { kind: ValueKind; share: number } => {
 const holdsCodes = (title: string, { flags }: Profile): boolean =>
   flags.code || (hasWord(title, 'document') && !hasWord(title, 'aggregate'));
 
+/** `data_vencimento` and `due_date` name a date, whereas `valor_vencimento` and `vendas_dia` do not. */
+const namesDate = (title: string): boolean =>
+  /^(data|dt|date)_|_date$/.test(snakeCase(title)) ||
+  (hasWord(title, 'date') && !snakeCase(title).includes('_'));
+
+const holdsSerials = (title: string, { counts, flags }: Profile): boolean =>
+  counts.number > 0 && !flags.notSerial && counts.text + counts.boolean === 0 && namesDate(title);
+
 /** Infers whether a column without a given type holds numbers, dates, booleans or text. */
 const inferKind = (title: string, profile: Profile, purpose: string, hasCommas: boolean): ValueKind => {
+  if (purpose === 'store' && holdsSerials(title, profile)) return 'date';
+
   const { kind, share } = mainKind(profile);
   const { digits, flags } = profile;
   const { '.': points, ',': commas } = profile.marks.counts;
@@ -241,11 +251,13 @@ const dateColumn = (subject: Subject, contexts: Contexts, options: ColumnOptions
     ...typed,
     dateOrder: choice,
     proved,
+    ...(isAssumed && { isOrderGuessed: true }),
     timeZone,
     centuryStart: flags.shortYear && (options.centuryStart ?? defaultCenturyStart),
     missing: first.missing?.text,
     note: joined(
       isAssumed && usual?.note,
+      !given && holdsSerials(title, profile) && "a spreadsheet's serial numbers read as dates",
       nullNote(first.missing),
       flags.nanoseconds && typed.type !== 'date' && 'cut to microseconds',
       note,

@@ -68,6 +68,7 @@ type Flag =
   | 'exact'
   | 'currency'
   | 'exponent'
+  | 'notSerial'
   | 'tiny'
   | 'debitCredit'
   | 'time'
@@ -169,9 +170,17 @@ const addNotation = (profile: Profile, text: string, line: number): boolean => {
   return true;
 };
 
+/** A spreadsheet's serial numbers for the days from 1927 to 2091. */
+const serialDay = /^[1-6]\d{4}$/;
+
+const countNumber = (profile: Profile, text: string, line: number): void => {
+  if (!profile.flags.notSerial && !serialDay.test(text)) profile.flags.notSerial = true;
+  count(profile, 'number', text, line);
+};
+
 const addNumber = (profile: Profile, text: string, line: number): boolean => {
   if (!addNotation(profile, text, line)) return false;
-  count(profile, 'number', text, line);
+  countNumber(profile, text, line);
   return true;
 };
 
@@ -201,7 +210,7 @@ const addTyped = (profile: Profile, { kind, text, places, isExact }: TypedCell, 
     profile.flags.stored = true;
     if (isExact) profile.flags.exact = true;
     if (/e/i.test(text)) profile.flags.exponent = true;
-    count(profile, 'number', text, line);
+    countNumber(profile, text, line);
   } else if (kind === 'boolean') count(profile, 'boolean', text, line);
   else if (!addDate(profile, text, line)) {
     // A string is counted as text. If its column turns out to be numeric, it is parsed like a CSV cell.
@@ -230,6 +239,6 @@ export const addValue = (profile: Profile, cell: Cell | undefined, line: number)
     profile.first.footnote ??= { line, text };
   else if (isInfinity(text)) {
     Object.assign(profile.flags, { exponent: true, tiny: true });
-    count(profile, 'number', text, line);
+    countNumber(profile, text, line);
   } else count(profile, readBoolean(text) ? 'boolean' : 'text', text, line);
 };

@@ -40,6 +40,8 @@ export type FileFacts = {
   readonly separator?: string;
   readonly sheet?: string;
   readonly sheets?: readonly { name: string; hidden: boolean }[];
+  /** The one of the `notes` that proves rows to be missing or wrong, such as a trailer's sum. */
+  readonly disagreement?: string | undefined;
   /** Further remarks for the user about how the file was read. */
   readonly notes?: readonly string[];
 };

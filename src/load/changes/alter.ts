@@ -18,6 +18,8 @@ import { columnName } from '../../platform/columns/names.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { completed, statedConventions } from '../inputs/learn.ts';
 import { findColumn, zoneIn } from '../inputs/schema.ts';
+import { recordedFiles } from '../journal.ts';
+import { memoryOf, memoryProperties, withRenamedColumns } from '../memory.ts';
 import { followRecipe, readableType } from '../recipe/follow.ts';
 import {
   columnsOf,
@@ -222,14 +224,18 @@ export const alterTable = (deps: LoadDeps, request: AlterRequest): Promise<Alter
       return dropped.has(name) ? [] : [[name, column]];
     });
     const table = withSchemaChanges(plan.table, changes);
-    const properties = recipeProperties(orderedRecipe({ ...recipe, columns: Object.fromEntries(entries) }));
+    const memory = await memoryOf(deps.pool, basis, await recordedFiles(deps.pool, basis));
+    const properties = {
+      ...recipeProperties(orderedRecipe({ ...recipe, columns: Object.fromEntries(entries) })),
+      ...memoryProperties(withRenamedColumns(memory, renamed)),
+    };
     request.signal?.throwIfAborted();
     // Always create a snapshot, so that `lastro table rollback` can return to the previous one, and SQL
     // models are rebuilt.
     const rows = files ? ({ replace: 'all', with: files } as const) : { replace: [], with: [] };
     const schema = [...plan.changes, ...changes];
     const summary = {
-      ...replacesProperties(recipeProperties(stored)),
+      ...replacesProperties({ ...recipeProperties(stored), ...memoryProperties(memory) }),
       ...(schema.length > 0 && retypeSummary),
     };
     await commit(deps, { fence }, [{ table, schema, properties, ...rows, summary }]);

@@ -186,7 +186,7 @@ describe('load rollback', () => {
   it('a rollback restores the rows and types that an upsert replaced', async () => {
     await put('u.keyed', 'id;n\n1;1\n2;2\n');
     const upsert = await put('u.keyed', 'id;n\n1;1,50\n', '--key', 'id');
-    const later = await put('u.keyed', 'id;n\n3;3,50\n');
+    const later = await put('u.keyed', 'id;n\n3;3,50\n', '--append');
     await rollBack(later);
     await rollBack(upsert);
     expect(await all('u.keyed')).toEqual([

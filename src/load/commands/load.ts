@@ -19,16 +19,18 @@ import { plainCount } from '../../shared/wording/counted.ts';
 import { type LoadDeps, type LoadRequest, load, previewLoad, rollbackLoad } from '../load.ts';
 import { type PersonalFlags, parseRetain, personalOf } from '../personal.ts';
 import { readRecipe } from '../recipe/recipe.ts';
-import { valuesText } from '../replacing/file-values.ts';
 import { heldBackText } from '../replacing/held-back.ts';
 import { listCommand } from './list.ts';
-import { progressText, summaryText } from './summary-text.ts';
+import { progressText, readAgainAdvice, summaryText } from './summary-text.ts';
 
 export type LoadFlags = ReaderFlags &
   PersonalFlags &
   Pick<
     LoadRequest,
     | 'format'
+    | 'append'
+    | 'changedFiles'
+    | 'allSheets'
     | 'replace'
     | 'replaceBy'
     | 'maxShrink'
@@ -134,14 +136,12 @@ const buildRequest = (context: CliContext, sources: readonly string[], flags: Lo
   if (table === undefined)
     throw new ExpectedError('expected --table NAMESPACE.NAME, such as --table credito.carteira');
   parseTableName(table);
-  if (flags.maxShrink !== undefined && !replace && !flags.replaceBy)
-    throw new ExpectedError('--max-shrink needs --replace or --replace-by');
-  if (flags.precedence !== undefined && !key) {
-    throw new ExpectedError('--precedence needs --key');
-  }
 
   return {
     ...{ from, table, replace, key, evolve, force, maxQuarantined, readers },
+    append: flags.append,
+    changedFiles: flags.changedFiles,
+    allSheets: flags.allSheets,
     personal: personalOf(flags),
     retain: parseRetain(flags),
     precedence: flags.precedence,
@@ -172,15 +172,13 @@ export const loadCommand = async (
   await concludeRun(context, { flags }, async () => {
     const request = buildRequest(context, sources, flags);
     const summary = await withDeps(context, (deps) => (flags.dryRun ? previewLoad : load)(deps, request));
-    const { runId, heldBack = [] } = summary;
-    const values = heldBack.map((each) => valuesText(each.values)).join('; ');
-    // A file that cannot be read is invalid input, whereas a suspect one can be forced.
-    const exitCode = heldBack.some(({ command }) => command === undefined) ? 2 : 1;
+    const { runId, files, alreadyLoaded, heldBack = [] } = summary;
+    const statesReading = Object.values(request.reader ?? {}).some((value) => value !== undefined);
+    const hasUnusedOptions = statesReading && files.length === 0 && alreadyLoaded.length > 0;
 
     return {
       result: { runId, fields: summary, incomplete: heldBack.map(heldBackText) },
-      text: summaryText(summary),
-      failure: heldBack.length > 0 ? new ExpectedError(`held back ${values}`, exitCode) : undefined,
+      text: summaryText(summary) + (hasUnusedOptions ? `\n${readAgainAdvice(summary)}` : ''),
     };
   });
 };

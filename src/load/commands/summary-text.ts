@@ -9,8 +9,18 @@ import { quarantineOf } from '../writing/quarantine.ts';
 
 const maxFilesShown = 20;
 
-const fileLines = ({ name, rows, leftOut, quarantined, assumptions, rejects }: FileSummary): string[] => [
-  `${name}: ${counted(rows, 'row')}${leftOut ? `, and ${leftOut} more left out` : ''}${assumptions ? `; ${formatText(assumptions)}` : ''}`,
+const changeTexts = { grew: ' added since its last load', corrected: ', in place of its earlier ones' };
+
+const fileLines = ({
+  name,
+  rows,
+  change,
+  leftOut,
+  quarantined,
+  assumptions,
+  rejects,
+}: FileSummary): string[] => [
+  `${name}: ${counted(rows, 'row')}${change ? changeTexts[change] : ''}${leftOut ? `, and ${leftOut} more left out` : ''}${assumptions ? `; ${formatText(assumptions)}` : ''}`,
   ...(assumptions ? [...skippedTexts(assumptions), ...checkedTexts(assumptions)] : []).map(
     (text) => `  ${text}`,
   ),
@@ -68,7 +78,7 @@ const effectText = ({ mode, updated, replaced = [] }: LoadSummary): string => {
 };
 
 /** Explains how to reload skipped files. The rollback command has a run id only if one run loaded all of the files. */
-const readAgainAdvice = ({ mode, alreadyLoaded }: LoadSummary): string => {
+export const readAgainAdvice = ({ mode, alreadyLoaded }: LoadSummary): string => {
   if (mode === 'replace-by')
     return 'To read a day or partition again, load only its files, with --replace-by and --force.';
 
@@ -79,7 +89,7 @@ const readAgainAdvice = ({ mode, alreadyLoaded }: LoadSummary): string => {
 const resultLines = (summary: LoadSummary): string[] => {
   const { runId, table: name, rows, rowsBefore, quarantined, files } = summary;
   if (files.length === 0 && summary.heldBack) return [`Nothing loaded into ${name}.`];
-  if (files.length === 0) return [`Nothing new to load into ${name}.`, readAgainAdvice(summary)];
+  if (files.length === 0) return [`Nothing new to load into ${name}.`];
 
   const how = effectText(summary);
   if (runId === null)
@@ -88,12 +98,8 @@ const resultLines = (summary: LoadSummary): string[] => {
       ...(rowsBefore ? [`It would replace ${counted(rowsBefore, 'row')}.`] : []),
     ];
 
-  const hidden = files
-    .flatMap(({ assumptions }) => assumptions?.skipped ?? [])
-    .reduce((sum, { reason, count }) => sum + (reason === 'hidden' ? count : 0), 0);
   return [
     `Loaded ${counted(rows, 'row')} into ${name}${how} (${runId}).`,
-    ...(hidden > 0 ? [`Left out ${counted(hidden, 'hidden or filtered row')}; see --hidden-rows.`] : []),
     ...(quarantined > 0
       ? [
           `Quarantined ${counted(quarantined, 'row')}: lastro sql "FROM ${quarantineOf(name)}"`,

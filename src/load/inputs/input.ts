@@ -2,6 +2,7 @@ import { type DataFile, type Inspected, type InspectOptions, inspect, optionFor 
 import { titleKey } from '../../platform/columns/names.ts';
 import type { DuckSession } from '../../platform/duckdb/session.ts';
 import { ExpectedError } from '../../platform/errors.ts';
+import type { FileError } from '../../platform/io/file-error.ts';
 import type { OriginColumn } from '../recipe/origin.ts';
 import type { DatabaseFile } from '../sources/database.ts';
 import { openDatabaseFile, openTypedFile, type TypedFile } from '../sources/typed-files.ts';
@@ -11,6 +12,8 @@ export type SourceFile = (DataFile | DatabaseFile) & {
   /** Identifies the content: files that produce the same rows have the same fingerprint. */
   readonly fingerprint: string;
   readonly origin: readonly OriginColumn[];
+  /** Why the file cannot be read, if that is known before its rows are. */
+  readonly damage?: FileError | undefined;
   /** The stated options, with those of the recipe that apply to this file. */
   readonly reader: InspectOptions;
 };
@@ -25,6 +28,10 @@ export type Input = { readonly columns: readonly InputColumn[] } & (
   | { readonly file: SourceFile & DataFile; readonly text: Inspected }
   | { readonly file: SourceFile; readonly typed: TypedFile }
 );
+
+/** Whether a file is text whose rows end with their lines. */
+export const hasLines = (input: Input): boolean =>
+  'text' in input && (input.file.format.takesLayout === true || input.text.assumptions.format === 'ndjson');
 
 const addedColumn = (origin: OriginColumn, { types, known }: InspectOptions): InputColumn => {
   const { name, partition } = origin;

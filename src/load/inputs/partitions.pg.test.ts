@@ -1,5 +1,4 @@
 // @module-tag slow
-import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Loading, startLoading, typesOf } from '../../../test/files/loading.ts';
@@ -79,20 +78,13 @@ it("a Delta table's partitions are not loaded, since they keep deleted rows", as
   await expect(load('delta')).rejects.toThrow('export its current rows');
 });
 
-it("an overwritten partition is reported, and an unfinished job's files are skipped unless named", async () => {
+it("an unfinished job's files are skipped unless named", async () => {
   await putDays('spark', 4, 5);
   await t.file('spark/_temporary/0/dt=2026-12-06/part-00000.csv', balances);
   const pattern = join(t.folder, 'spark/**/*.csv');
   expect((await t.load(pattern, 'p.spark')).rows).toBe(4);
 
-  await rm(join(t.folder, 'spark/dt=2026-12-05/part-00000.csv'));
-  await t.file('spark/dt=2026-12-05/part-00001.csv', 'conta,saldo\nA,11.50\n');
-  for (const { notices } of [await load('spark'), await t.load(pattern, 'p.spark')])
-    expect(notices).toEqual([
-      expect.stringContaining('unfinished job'),
-      expect.stringMatching(/no longer has 1 loaded file .*12-05.*--replace/),
-    ]);
-
+  expect((await load('spark')).notices).toEqual([expect.stringContaining('unfinished job')]);
   expect((await t.load(join(t.folder, 'spark/_temporary/**/*.csv'), 'p.spark')).rows).toBe(2);
 });
 

@@ -22,12 +22,9 @@ it("a folder's unchanged files do not undo a correction", async () => {
   expect(await valuesOf('kept')).toEqual(['corrected', 'old', 'new', 'new']);
 });
 
-it('a new file that loses by its name says so, and the table remembers --precedence arrival', async () => {
+it('a change from --precedence name to arrival applies the last files again, and the table remembers it', async () => {
   await deliver('saldos', 'saldos_nov', '1,nov\n2,nov\n3,nov');
-  const { notices } = await deliver('saldos', 'saldos_dez', '1,dez\n2,dez\n4,dez');
-  expect(notices).toEqual([
-    expect.stringMatching(/saldos_dez.csv lost 2 keys.*saldos_nov.csv.*--precedence arrival/),
-  ]);
+  await deliver('saldos', 'saldos_dez', '1,dez\n2,dez\n4,dez', '--precedence', 'name');
   expect(await valuesOf('saldos')).toEqual(['nov', 'nov', 'nov', 'dez']);
 
   await t.load(`${t.folder}/saldos`, 'p.saldos', '--key', 'id', '--precedence', 'arrival');
@@ -126,7 +123,13 @@ it.each([
 ])(
   'unchanged files apply again, once, if the key or the added columns change: %s',
   async (folder, before, after, column, values) => {
-    const load = (flags: string[]) => t.load(`${t.folder}/${folder}`, `p.${folder}`, ...flags);
+    const load = (flags: string[]) =>
+      t.load(
+        `${t.folder}/${folder}`,
+        `p.${folder}`,
+        ...flags,
+        ...(flags.length > 0 ? ['--precedence', 'name'] : []),
+      );
     await t.file(`${folder}/a.csv`, 'id,v\n1,a\n');
     await t.file(`${folder}/b.csv`, 'id,v\n1,b\n');
     await load(before);

@@ -5,12 +5,14 @@
  *   name      the later name wins, even if its file is unchanged
  *   arrival   the new or changed file wins, and among those the later name
  *
+ * Until the table has one, `name` applies if the names tell which file is newer. Otherwise the load stops.
+ *
  * An edited file may have lost a line whose key an earlier file has, and another key, option or type can give an unchanged file other
  * rows. With `name`, all files then apply again, if the table has had no correction that this would undo.
  */
 import { setProperties } from '../../lake/lake.ts';
-import { counted } from '../../shared/wording/counted.ts';
-import type { LoadedFile } from '../journal.ts';
+import { ExpectedError } from '../../platform/errors.ts';
+import { type LoadedFile, sheetIn } from '../journal.ts';
 import type { Recipe } from '../recipe/recipe.ts';
 import { isListedBy, recordedName } from '../sources/files.ts';
 import type { Work } from '../work.ts';
@@ -20,6 +22,7 @@ import { compareReading } from './read-as.ts';
 import { type Repeated, splitRepeated } from './repeated.ts';
 
 export const precedenceProperty = 'lastro.precedence';
+export const precedences = ['name', 'arrival'] as const;
 
 /** The unchanged files that a load reads. Unless `appliesAll`, it reads them only for the keys that the others have. */
 export type UnchangedFiles = { readonly names: ReadonlySet<string>; readonly appliesAll: boolean };
@@ -32,14 +35,14 @@ export type KeyedSelection<File> = {
 
 /** Returns a lookup of the load that read a file of a listed folder or pattern, if the file has not changed since. */
 const unchangedSince = ({ request: { from } }: Work, loaded: readonly LoadedFile[]) => {
-  const latest = new Map(loaded.map((file) => [file.name, file]));
+  const latest = new Map(loaded.map((file) => [file.name + sheetIn(file), file]));
   const sources = 'url' in from ? [] : from;
   const named = new Set(sources.map(recordedName));
 
   return (file: SourceFile): string | undefined => {
     const path = recordedName(file.name);
     const isListed = !named.has(path) && sources.some((source) => isListedBy(source, path));
-    const earlier = latest.get(path);
+    const earlier = latest.get(path + sheetIn(file));
     return isListed && earlier?.fingerprint === file.fingerprint ? earlier.runId : undefined;
   };
 };
@@ -91,13 +94,13 @@ export const selectKeyed = async <File extends SourceFile>(
   files: readonly File[],
 ): Promise<KeyedSelection<File>> => {
   const { request, target } = work;
-  const precedence = request.precedence ?? target.precedence;
+  const precedence = request.precedence ?? target.precedence ?? 'name';
 
   // The files that arrived last may have lost keys by their names, so a change to `arrival` applies them again,
   // unless others have arrived since.
   const isChanging =
     precedence === 'arrival' &&
-    target.precedence === 'name' &&
+    target.precedence !== 'arrival' &&
     files.every(unchangedSince(work, target.loaded));
   const lastRun = target.loaded.at(-1)?.runId;
   const loaded = isChanging ? target.loaded.filter(({ runId }) => runId !== lastRun) : target.loaded;
@@ -126,8 +129,45 @@ export const selectKeyed = async <File extends SourceFile>(
   };
 };
 
-export const lostKeysNotice = (file: string, keys: number, winner: string): string =>
-  `${file} lost ${counted(keys, 'key')} to unchanged files with later names, such as ${winner}. If the file that arrives last should win, repeat this load with --precedence arrival, which the table remembers`;
+/** Rewrites the numbers in a name so that they sort as text: day-first dates as year-first ones, and all of equal width. */
+const sortable = (name: string): string =>
+  name
+    .replace(/(?<!\d)([0-3]\d)?[-_.]?(0\d|1[0-2])[-_.]?(20\d\d)(?!\d)/g, (date, day = '', month, year) =>
+      /^20\d\d[01]\d/.test(date) ? date : `${year}${month}${day}`,
+    )
+    .replace(/\d+/g, (digits) => digits.padStart(20, '0'));
+
+/** Whether a date or another number in two files' names shows that `later` is the newer one. */
+const areNumberedInOrder = (earlier: string, later: string): boolean => {
+  const [one, other] = [sortable(earlier), sortable(later)];
+  const at = one.split('').findIndex((character, index) => character !== other[index]);
+  const areNumbers = /^\d\d$/.test(`${one[at]}${other[at]}`);
+  // A name that only extends another, as `_v2` does, follows it.
+  const isExtended = other.startsWith(one.replace(/\.\w+$/, ''));
+  return isExtended || (areNumbers && one < other);
+};
+
+/**
+ * Checks a new file that loses keys to one with a later name.
+ * @throws ExpectedError if neither the user nor the names say which is newer
+ */
+export const requirePrecedence = (
+  { request, target }: Work,
+  { loser, winner, isWinnerNew }: { loser: string; winner: string; isWinnerNew: boolean },
+): void => {
+  const isNamed = 'url' in request.from || request.from.includes(winner) || request.from.includes(loser);
+  if (request.precedence || target.precedence || isNamed || areNumberedInOrder(loser, winner)) {
+    return;
+  }
+
+  const otherwise = isWinnerNew
+    ? 'Otherwise name the files one by one, the newest last'
+    : 'If the file that arrives last should win, pass --precedence arrival';
+  throw new ExpectedError(
+    `${loser} and ${winner} have the same keys, and their names do not tell which is newer, so nothing was loaded. If the later name should win, pass --precedence name, which the table remembers. ${otherwise}`,
+    1,
+  );
+};
 
 /** Stores a stated precedence with the table, after a load that succeeded. */
 export const rememberPrecedence = async ({ deps, request, target, notices }: Work): Promise<void> => {
@@ -136,6 +176,6 @@ export const rememberPrecedence = async ({ deps, request, target, notices }: Wor
     return;
   }
 
-  await setProperties(deps.lake, table, { [precedenceProperty]: precedence === 'name' ? null : precedence });
+  await setProperties(deps.lake, table, { [precedenceProperty]: precedence });
   notices.push(`${table} remembers --precedence ${precedence}`);
 };

@@ -152,7 +152,6 @@ export const planSchema = (request: LoadRequest, target: Target, inputs: readonl
           'If they were renamed, pass --rename OLD=NEW for each, or name them with --columns; to add them, pass --evolve' +
           (hasOtherSheets(input) ? '; to read another sheet, pass --sheet' : ''),
       );
-    if (missing.length > 0) notices.add(`${file} lacks the columns ${listed(missing)}`);
     for (const [at, column] of input.columns.entries()) {
       const { name, type, empty } = column;
       const match = matches[at];

@@ -14,6 +14,7 @@ export const recipeEffects = {
   quote: 'later-runs',
   sheet: 'later-runs',
   usualSheet: 'later-runs',
+  sheets: 'later-runs',
   member: 'later-runs',
   records: 'later-runs',
   centuryStart: 'later-runs',

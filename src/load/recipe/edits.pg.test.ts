@@ -113,7 +113,7 @@ it('a column can still widen after its edited type was applied', async () => {
   expect(await recipeOf('r.tens')).toMatch(/decimal\(\d+,4\)/);
 });
 
-it('a load names a day whose file was removed, and the readers that it no longer states', async () => {
+it('a load names a day whose file was removed', async () => {
   const flags = ['--from-name', 'd_{dia:yyyyMMdd}.csv', '--replace-by', 'dia'];
   const load = async (...more: string[]) =>
     (await t.load(`${t.folder}/days`, 'r.days', ...flags, ...more)).notices;
@@ -124,7 +124,7 @@ it('a load names a day whose file was removed, and the readers that it no longer
   await load('--readers', 'lake');
 
   await rm(first);
-  expect(await load()).toEqual([expect.stringContaining('the readers of r.days stay lake')]);
+  expect(await load()).toEqual([]);
   await rm(third);
   expect(await load()).toEqual([
     expect.stringMatching(/no longer has the files of dia.*2026-01-03\. Their rows stay/),
@@ -144,6 +144,7 @@ it('only the type of a recipe rewrites stored rows', async () => {
     },
     ...{
       header: false,
+      sheets: 'all',
       titles: ['x'],
       from: 'constant',
       layout: { width: 1, records: { row: { fields: { id: { at: '1-1' } } } } },

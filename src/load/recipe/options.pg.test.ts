@@ -18,11 +18,12 @@ const book = (sheets: Record<string, number>): Promise<Buffer> =>
 
 describe('the next file', () => {
   it.each([
-    ['o.stated', ['--sheet', 'Realizado']],
-    ['o.detected', []],
-  ])('is read from the same sheet, whichever was open: %s', async (table, args) => {
-    await put(table, await book({ Realizado: 1, Orcado: 9 }), ...args);
-    await put(table, await book({ Orcado: 9, Realizado: 2 }));
+    ['o.stated', 'n', ['--sheet', 'Realizado']],
+    ['o.detected', 'meta', []],
+  ])('is read from the same sheet, whichever was open: %s', async (table, title, args) => {
+    const budget = { name: 'Orcado', rows: [[title], [9]] };
+    await put(table, await workbookWith([{ name: 'Realizado', rows: [['n'], [1]] }, budget]), ...args);
+    await put(table, await workbookWith([budget, { name: 'Realizado', rows: [['n'], [2]] }]));
     expect(await t.rows(`FROM ${table} ORDER BY n`)).toEqual([[1], [2]]);
   });
 

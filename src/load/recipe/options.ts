@@ -62,6 +62,7 @@ export const withOptions = (
       keepTotals: stated.keepTotals,
       skipTotals: stated.skipTotals,
     }),
+    sheets: recipe.sheets ?? (given.sheet === stated.sheet ? undefined : 'open'),
     delimiter: recipe.delimiter ?? stated.separator,
     usualSheet: recipe.usualSheet ?? (isUsual ? chosenSheet : undefined),
   };

@@ -172,10 +172,10 @@ describe('advice in load messages', () => {
     expect(await t.rows('SELECT id FROM r.short ORDER BY id')).toEqual([[1], [2], [3]]);
   });
 
-  it('a load warns that a changed file was loaded before, even if its path is written differently (`dir/./a.csv` for `dir/a.csv`)', async () => {
+  it('a load finds that a changed file was loaded before, even if its path is written differently (`dir/./a.csv` for `dir/a.csv`)', async () => {
     await t.load(await t.file('a.csv', 'id\n1\n'), 'r.twice');
     await t.file('a.csv', 'id\n2\n');
-    expect((await t.load(`${t.folder}/./a.csv`, 'r.twice')).notices.join()).toContain('was also loaded by');
+    await expect(t.load(`${t.folder}/./a.csv`, 'r.twice')).rejects.toThrow('has changed since');
   });
 
   it('a word among dates is quarantined, and the load names the option that keeps its row', async () => {
@@ -192,9 +192,11 @@ describe('advice in load messages', () => {
     await t.load(await t.file('sent/june.csv', 'id;n\n1;10\n2;20\n'), 'r.corrected');
     expect((await t.load(await t.file('sent/july.csv', 'id;n\n3;30\n'), 'r.corrected')).notices).toEqual([]);
 
-    const { notices } = await t.load(await t.file('again/june.csv', 'id;n\n1;11\n'), 'r.corrected');
-    const [, command = ''] = /lastro (.*) removes the earlier rows \(2\)/.exec(notices.join()) ?? [];
+    const again = await t.file('again/june.csv', 'id;n\n1;11\n');
+    const [, command = ''] =
+      /lastro (load rollback \w+)/.exec(`${await t.load(again, 'r.corrected').catch(String)}`) ?? [];
     await t.lastro(command.split(' '));
+    await t.load(again, 'r.corrected');
     expect(await t.rows('SELECT n FROM r.corrected ORDER BY id')).toEqual([[11], [30]]);
   });
 

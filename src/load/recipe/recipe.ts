@@ -61,6 +61,8 @@ const recipeSchema = z.strictObject({
   delimiter: z.string().max(1).optional(),
   /** The sheet that was open in the first workbook. Unlike `sheet`, a later workbook may lack it. */
   usualSheet: z.string().optional(),
+  /** Of several sheets with the same header, whether all are read, or only the one that was open. */
+  sheets: z.enum(['all', 'open']).optional(),
   fileName: z.string().optional(),
   columns: z.record(z.string().regex(/^[\p{L}\p{N}_]+$/u), columnSchema).default({}),
   layout: fixedLayoutSchema.optional(),

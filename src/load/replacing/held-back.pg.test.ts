@@ -50,7 +50,7 @@ describe('a file that was cut off', () => {
     ['after a cell of two lines', 'conta,n\nA,1\n"B\nC"', 1],
     ['in UTF-16', Buffer.from('\ufeffconta,n\r\nA,1\r\nB', 'utf16le'), 1],
     ['but has too many cells', 'conta,n\nA,1\nB,2\nC,3,x', 0],
-    ['but has as many rows', `${whole}E`, 0],
+    ['although it has as many rows', `${whole}E`, 1],
     ['but whose bad row is not the last', 'conta,n\nA,1\nB\nC,3', 0],
     ['but ends its last line', 'conta,n\nA,1\nB,2\nC\n', 0],
   ])('is judged by a dry run: %s', async (_, content, heldDays) => {
@@ -59,7 +59,7 @@ describe('a file that was cut off', () => {
     expect([exitCode, heldBack.length]).toEqual([heldDays, heldDays]);
   });
 
-  it('loads if its day is new, and is not called cut off, since the row may be a trailer', async () => {
+  it('loads if its table is new, and is not called cut off, since the row may be a trailer', async () => {
     const { exitCode, rows, files } = await deliver('novo', { 1: `${whole}E` });
 
     expect([exitCode, rows]).toEqual([0, 4]);
@@ -105,62 +105,19 @@ describe('a shorter correction whose last row has a bad value and no line ending
   });
 });
 
-it('a much smaller day is held back by --max-shrink, and otherwise replaces with a notice', async () => {
+it('a day that would lose over half of its rows is held back, unless --max-shrink allows it', async () => {
   await deliver('menor', { 1: whole, 2: whole });
 
-  const limited = await deliver('menor', { 1: 'conta,n\n', 2: 'conta,n\nA,1\nB,2\n' }, '--max-shrink', '50%');
-  expect(limited).toMatchObject({ exitCode: 1, notices: [] });
+  expect(await deliver('menor', { 1: 'conta,n\n', 2: 'conta,n\nA,1\nB,2\n' })).toMatchObject({ exitCode: 1 });
   expect(await rowsByDay('menor')).toEqual({ 1: 4, 2: 2 });
 
-  const { exitCode, runId, notices } = await deliver('menor', {});
-  expect(exitCode).toBe(0);
-  expect(notices).toEqual([expect.stringContaining(`lastro load rollback ${runId}`)]);
+  expect(await deliver('menor', {}, '--max-shrink', '100%')).toMatchObject({ exitCode: 0, notices: [] });
   expect(await rowsByDay('menor')).toEqual({ 2: 2 });
 });
 
-describe('a whole table under --replace', () => {
-  const replace = async (content: string, ...flags: string[]) =>
-    t.load(await t.file('inteira.csv', content), 'h.inteira', '--replace', ...flags);
-  const limit = ['--max-shrink', '50%'];
-  beforeAll(async () => {
-    await replace(whole, ...limit);
-  });
+it('a file of zero bytes holds back its own day if it was loaded before, and is otherwise no fault', async () => {
+  expect(await deliver('vazio', { 1: '', 2: whole })).toMatchObject({ outcome: 'done' });
 
-  it.each([
-    ['cut', 'conta,n\nA,1\nB,2\nC,3\nD', 'ends in the middle of a row'],
-    ['much smaller', 'conta,n\nA,1\n', 'from 4 rows to 1'],
-  ])(
-    'holds a %s file back with --max-shrink, and otherwise says how to undo it',
-    async (_, content, reason) => {
-      await expect(replace(content, ...limit)).rejects.toThrow(reason);
-      expect(await t.rows('FROM h.inteira')).toHaveLength(4);
-
-      const { runId, notices } = await replace(content);
-      expect(notices).toEqual([expect.stringMatching(`${reason}.*lastro load rollback ${runId}`)]);
-
-      const undo = ['load', 'rollback', runId ?? ''];
-      const { stdout } = await runCommandLine({ LASTRO_HOME: t.home }, async () => t.database.pool, undo);
-      expect(stdout).toMatch(/Restored 4 rows.*correct or remove it/s);
-    },
-  );
-
-  it('says of a cut file that loads that it looks cut off', async () => {
-    const { files } = await replace('conta,n\nA,1\nB,2\nC', '--dry-run');
-
-    expect(files[0]?.rejects[0]?.message).toBe(
-      'expected 2 cells, found 1; the file looks cut off in this row, so get it again',
-    );
-  });
-
-  it('shrinks beyond the limit with --force', async () => {
-    expect(await replace('conta,n\nA,1\n', ...limit, '--force')).toMatchObject({ rows: 1, notices: [] });
-  });
-});
-
-it('a file of zero bytes holds back only its own day', async () => {
-  expect(await deliver('vazio', { 1: '' }, '--readers', 'lake')).toMatchObject({ outcome: 'incomplete' });
-  await deliver('vazio', { 2: whole });
-
-  expect(await deliver('vazio', { 2: '', 3: whole })).toMatchObject({ exitCode: 2, heldBack: { length: 2 } });
+  expect(await deliver('vazio', { 2: '', 3: whole })).toMatchObject({ exitCode: 1, heldBack: { length: 1 } });
   expect(await rowsByDay('vazio')).toEqual({ 2: 4, 3: 4 });
 });

@@ -68,7 +68,7 @@ export const withoutOutdated = <File extends SourceFile>(
     if (replaced?.isReplacedByChoice && !isOverwritten && !isDemanded) {
       skipped.push({ name: file.name, runId: replaced.runId });
       notices.push(
-        `${file.name} is skipped: it has ${replacedContent}. To bring its rows back, name it and the other files of its day or partition, with --replace-by and --force`,
+        `${file.name} is skipped: it has ${replacedContent}. To bring its rows back, name it${request.replaceBy ? ' and the other files of its day or partition' : ''}, with --force`,
       );
       continue;
     }

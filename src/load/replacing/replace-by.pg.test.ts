@@ -78,35 +78,14 @@ it('refuses to correct a file whose rows were loaded without the column', async 
   await expect(load('antes', ...byDay)).rejects.toThrow('loaded without dia');
 });
 
-it('a repeated day and a --replace of one day each name the remedy, and the next day gets no notice', async () => {
+it('a load whose snapshot has expired names the deletion that removes its day', async () => {
   await t.load(await put('aviso/mov_20261227.csv', 1), 'r.aviso', ...fromName);
   await put('aviso/mov_20261228.csv', 2);
   const next = await load('aviso');
-  expect(next.notices).toEqual([]);
-
-  const again = await put('aviso/mov_20261228_v2.csv', 3);
-  expect((await load('aviso', '--dry-run')).notices).toEqual([
-    expect.stringMatching(/already has rows of dia=2026-12-28.*--replace-by dia/),
-  ]);
-  expect((await t.load(again, 'r.aviso', '--replace', '--dry-run')).notices).toEqual([
-    expect.stringMatching(/removes the rows of dia=2026-12-27.*--replace-by dia/),
-  ]);
 
   await t.load(await put('aviso/mov_20261229.csv', 4), 'r.aviso');
   await t.lastro(['table', 'expire', 'r.aviso', '--older-than', '2999-01-01']);
   await expect(rollBack(next)).rejects.toThrow(`lastro table delete r.aviso --where "dia IN ('2026-12-28')"`);
-});
-
-it('an append names --key only if it repeats a key of a table that was last loaded with it', async () => {
-  await t.load(await put('k1.csv', 1, 2), 'r.chave', '--key', 'n');
-
-  expect((await t.load(await put('k2.csv', 3), 'r.chave')).notices).toEqual([]);
-  expect((await t.load(await put('k4.csv', 1), 'r.chave', '--dry-run')).notices).toEqual([]);
-
-  await t.load(await put('k5.csv', 5), 'r.chave', '--key', 'n');
-  expect((await t.load(await put('k3.csv', 2, 4), 'r.chave')).notices).toEqual([
-    expect.stringMatching(/1 appended row.*--key n$/),
-  ]);
 });
 
 it.each(['with', 'after'])(
@@ -135,8 +114,7 @@ it.each(['with', 'after'])(
 it('a file that the user replaced by naming its correction stays out until it is named again', async () => {
   const original = await put('versao/mov_20261223.csv', 1);
   await load('versao', ...fromName, ...byDay);
-  const correction = await t.load(await put('versao/mov_20261223_v2.csv', 2), 'r.versao', ...byDay);
-  expect(correction.notices).toEqual([expect.stringMatching(/loses the rows.*mov_20261223.csv/)]);
+  await t.load(await put('versao/mov_20261223_v2.csv', 2), 'r.versao', ...byDay);
 
   for (const flags of [byDay, []])
     expect(await load('versao', ...flags)).toMatchObject({

@@ -7,7 +7,7 @@ import { plainCount } from '../../shared/wording/counted.ts';
 import type { SourceFile } from '../inputs/input.ts';
 import { type Repeated, splitRepeated } from '../inputs/repeated.ts';
 import { findColumn } from '../inputs/schema.ts';
-import { type FileValues, type LoadedFile, pathsOf } from '../journal.ts';
+import { type FileValues, type LoadedFile, pathsOf, sheetIn } from '../journal.ts';
 import { columnIn, type Recipe } from '../recipe/recipe.ts';
 import { recordedName } from '../sources/files.ts';
 import type { Work } from '../work.ts';
@@ -98,7 +98,10 @@ const hasNewOrChanged = (group: FileGroup): boolean => {
   );
   const isChanged = (file: SourceFile): boolean =>
     group.loaded.some(
-      (old) => old.fingerprint !== file.fingerprint && pathsOf(old).includes(recordedName(file.name)),
+      (old) =>
+        old.fingerprint !== file.fingerprint &&
+        sheetIn(old) === sheetIn(file) &&
+        pathsOf(old).includes(recordedName(file.name)),
     );
 
   return group.files.some((file) => !known.has(file.fingerprint) || isChanged(file));
@@ -147,20 +150,9 @@ const removedGroupNotice = (
   ];
 };
 
-/** Names the loaded files whose rows a load removes without reading a new version of them. */
-const displacedFileNotice = ({ runId }: Work, { values, files, loaded }: FileGroup): string[] => {
-  const displaced = loaded
-    .filter((old) => !files.some((file) => file.fingerprint === old.fingerprint || hasNameOf(old, file)))
-    .map(({ name }) => name);
-  if (displaced.length === 0) return [];
-
-  const names =
-    displaced.slice(0, maxNamesShown).join(', ') + (displaced.length > maxNamesShown ? ', …' : '');
-  const undo = runId ? `run lastro load rollback ${runId}, and ` : '';
-  return [
-    `${valuesText(values)} loses the rows of ${plainCount(displaced.length, 'file')} that the input lacks (${names}). That is right for a correction. If the new files only add rows, ${undo}load only the new files, without --replace-by`,
-  ];
-};
+/** The loaded files whose rows a group would lose, although it has no new version of them. */
+export const displacedFiles = ({ files, loaded }: FileGroup): LoadedFile[] =>
+  loaded.filter((old) => !files.some((file) => file.fingerprint === old.fingerprint || hasNameOf(old, file)));
 
 /** Warns about a file added to a loaded group: `mov_28_v2.csv` may either extend or correct `mov_28.csv`. */
 const addedFileNotice = (group: FileGroup): string[] => {
@@ -216,7 +208,6 @@ export const selectReplacing = <File extends SourceFile>(
     ...unchanged.flatMap(missingFileNotice),
     ...removedGroupNotice(work, columns, recipe, listed),
     ...groups.flatMap(addedFileNotice),
-    ...groups.flatMap((group) => displacedFileNotice(work, group)),
   );
 
   const read = new Set(groups.flatMap((group) => group.files));

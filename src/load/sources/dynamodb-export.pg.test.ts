@@ -85,11 +85,12 @@ it("an export in S3 gives a column for each attribute, from the manifest's files
   await expect(t.load(`${url}x`, 'd.items', '--format', 'dynamodb')).rejects.toThrow('has not finished');
 });
 
-it('a later export widens a column without rounding, and an append says that it repeats items', async () => {
+it('a later export widens a column without rounding, and an append stops until it is confirmed', async () => {
   const withScore = (N: string): Files => dynamoDbExport([[{ ...item('a'), score: { N } }]]);
   await load(withScore('1'), 'd.daily');
 
-  expect((await load(withScore('0.30000000000000004'), 'd.daily')).notices.join()).toContain('--replace');
+  await expect(load(withScore('0.30000000000000004'), 'd.daily')).rejects.toThrow('pass --replace');
+  await load(withScore('0.30000000000000004'), 'd.daily', '--changed-files', 'delivery');
   expect(await t.rows('SELECT sum(score)::VARCHAR FROM d.daily')).toEqual([['1.30000000000000004']]);
 
   await load(withScore('9'.repeat(30)), 'd.daily', '--replace');

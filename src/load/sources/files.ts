@@ -3,6 +3,7 @@ import { createReadStream } from 'node:fs';
 import { glob, readdir, stat } from 'node:fs/promises';
 import { basename, dirname, join, matchesGlob, resolve } from 'node:path';
 import {
+  csv,
   type DataFile,
   extensionGroups,
   isPartitionFolder,
@@ -13,15 +14,22 @@ import {
   unpack,
 } from '../../files/files.ts';
 import { ExpectedError } from '../../platform/errors.ts';
+import type { FileError } from '../../platform/io/file-error.ts';
 import { blocksOf } from '../../platform/io/source.ts';
 import { openStore } from '../../platform/store/open-store.ts';
 import type { S3Options } from '../../platform/store/s3.ts';
 import { codeOf, messageOf } from '../../shared/errors.ts';
+import { isDamage } from './damage.ts';
+import { partsOfSameTable } from './other-formats.ts';
 
 export type SourceDeps = Scratch & {
   readonly s3?: S3Options;
   readonly stdin?: AsyncIterable<Uint8Array>;
+  /** Lists a folder's archive that cannot be unpacked, instead of failing. */
+  readonly listsDamaged?: boolean;
 };
+
+export type ListedFile = DataFile & { readonly damage?: FileError };
 
 /** Archives belong to the first group. */
 const groupPatterns = extensionGroups.map(
@@ -47,19 +55,27 @@ export const sourceLabel = (from: readonly string[]): string =>
 const isUnnamedPart = (path: string): boolean =>
   /[\\/][^.\\/]+$/.test(path) && isPartitionFolder(basename(dirname(path)));
 
+/** The position of a name's extension among the groups, or -1. */
+const groupOf = (name: string): number => groupPatterns.findIndex((pattern) => pattern.test(name));
+
+const noteSkipped = (deps: SourceDeps, folder: string, names: readonly string[]): void => {
+  if (names.length === 0) return;
+
+  const listed = names.slice(0, 5).map((name) => `"${basename(name)}"`);
+  deps.notice?.(
+    `${folder}: skipped ${listed.join(', ')}${names.length > 5 ? ', …' : ''}; name a file to load it anyway`,
+  );
+};
+
 const dataNames = (deps: SourceDeps, folder: string, names: readonly string[]): string[] => {
   const visible = names.filter((name) => !auxiliaryName.test(basename(name)));
-  const group = groupPatterns.find((pattern) => visible.some((name) => pattern.test(name)));
-  const isLoaded = (name: string): boolean => (group ? group.test(name) : isUnnamedPart(name));
+  const hasExtensions = visible.some((name) => groupOf(name) >= 0);
+  const { data = [], others = [] } = Object.groupBy(visible, (name) =>
+    (hasExtensions ? groupOf(name) >= 0 : isUnnamedPart(name)) ? 'data' : 'others',
+  );
 
-  const others = visible.filter((name) => !isLoaded(name));
-  if (others.length > 0) {
-    const listed = others.slice(0, 5).map((name) => `"${basename(name)}"`);
-    deps.notice?.(
-      `${folder}: skipped ${listed.join(', ')}${others.length > 5 ? ', …' : ''}; name a file to load it anyway`,
-    );
-  }
-  return visible.filter(isLoaded);
+  noteSkipped(deps, folder, others);
+  return data;
 };
 
 /** Leaves out what lies in a staging folder, unless the source names that folder. */
@@ -81,7 +97,7 @@ const committed = (deps: SourceDeps, source: string, paths: readonly string[]): 
 const hiddenFolder = /^(\.|_[^=]*$)/;
 
 /** Returns the outermost hidden folder between a prefix and a file below it, if there is one. */
-export const hiddenFolderOf = (prefix: string, path: string): string | undefined => {
+const hiddenFolderOf = (prefix: string, path: string): string | undefined => {
   const folders = path.slice(prefix.length).split('/').slice(0, -1);
   const at = folders.findIndex((name) => hiddenFolder.test(name));
   return at < 0 ? undefined : `${prefix}${folders.slice(0, at + 1).join('/')}/`;
@@ -196,7 +212,7 @@ const s3Files = async (deps: SourceDeps, url: string): Promise<LocalFile[]> => {
  * The data files behind a path, a folder, a pattern, an `s3://` address or `-`, in name order, downloaded and unpacked.
  * @throws ExpectedError if there is none
  */
-export const filesOf = async (deps: SourceDeps, source: string): Promise<DataFile[]> => {
+export const filesOf = async (deps: SourceDeps, source: string): Promise<ListedFile[]> => {
   if (/^(?!s3:)[a-z][\w+.-]+:\/\//i.test(source))
     throw new ExpectedError(
       `expected a file, s3://, mysql:// or postgres://, found ${source.split('//')[0]}//; download the file first`,
@@ -213,8 +229,24 @@ export const filesOf = async (deps: SourceDeps, source: string): Promise<DataFil
       ? [await spool(deps, 'standard input', deps.stdin)]
       : await (source.startsWith('s3://') ? s3Files : localFiles)({ ...deps, notice }, path);
 
-  const files: DataFile[] = [];
-  for (const file of found) files.push(...(await unpack({ ...deps, ...choice }, file)));
+  const isFolder = !hasPattern(source) && found.length > 1;
+  const mainGroup = found.reduce((first, { name }) => Math.min(first, groupOf(name)), groupPatterns.length);
+  const [main, others]: [ListedFile[], ListedFile[]] = [[], []];
+  for (const file of found) {
+    const unpacked = await unpack({ ...deps, ...choice }, file).catch((damage: unknown): ListedFile[] => {
+      if (!isDamage(damage) || file.name === path || !deps.listsDamaged) throw damage;
+      return [{ ...file, format: csv, damage }];
+    });
+    (isFolder && groupOf(file.name) > mainGroup ? others : main).push(...unpacked);
+  }
+
+  const parts = new Set(await partsOfSameTable(main, others));
+  noteSkipped(
+    deps,
+    source,
+    others.filter((file) => !parts.has(file)).map(({ name }) => name),
+  );
+  const files = parts.size > 0 ? [...main, ...parts].sort((a, b) => (a.name < b.name ? -1 : 1)) : main;
   // A failed load prints no notices, so the error says what was skipped.
   if (files.length === 0) throw new ExpectedError([`${source}: no data file found`, ...notices].join('\n'));
   return files;

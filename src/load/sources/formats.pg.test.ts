@@ -16,7 +16,7 @@ const select = async (columns: string, name: string, content: string | Buffer): 
 
 it('an .xls workbook that xlwt wrote loads with its formats, merged cells and long strings', async () => {
   const bytes = await bytesOf('test/fixtures/files/sql/carteira.xls');
-  await t.load(await t.file('a.xls', bytes), 'f.xls');
+  await t.load(await t.file('a.xls', bytes), 'f.xls', '--no-hidden-rows');
 
   expect(await t.rows('FROM f.xls ORDER BY agencia')).toEqual([
     ['São João', '0001', '1250.50', '2026-03-01', true, '€'.repeat(4_200)],

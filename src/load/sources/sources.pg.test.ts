@@ -133,7 +133,11 @@ describe('file formats and locations', () => {
       'abas.xlsx',
       await readFile(new URL('../../../test/fixtures/files/planilha/segunda-aba.xlsx', import.meta.url)),
     );
-    const loads = [[], ['--sheet', 'Novembro'], ['--sheet', '2']];
+    const loads = [
+      ['--sheet', 'Dezembro'],
+      ['--sheet', 'Novembro'],
+      ['--sheet', '2'],
+    ];
     const counts = [];
     for (const args of loads) counts.push((await t.load(file, 'f.sheets', ...args)).rows);
     expect(counts).toEqual([1, 2, 0]);
@@ -161,10 +165,6 @@ describe('file formats and locations', () => {
     expect(notices.join()).toContain('and 1 more: skipped, in a hidden folder');
 
     expect((await t.load('s3://inbox/_raw/**/*.csv', 'f.visible', '--replace')).rows).toBe(3);
-    const replacing = await t.load('s3://inbox/_raw', 'f.visible', '--replace');
-    expect(replacing.notices).toContain(
-      `--replace removes the rows of s3://inbox/_raw/_backup/, because hidden folders are skipped. To keep them, run lastro load rollback ${replacing.runId}, and load 's3://inbox/_raw/**/*.csv' instead`,
-    );
 
     expect((await t.load('s3://inbox/_raw/_backup', 'f.backup')).rows).toBe(1);
     await expect(t.load('s3://inbox/only/', 'f.none')).rejects.toThrow(/no data file found\n.*hidden folder/);

@@ -5,11 +5,12 @@ import {
   projectToTable,
   type RowCondition,
   removedRowsProperty,
-  scan,
+  scanRanges,
   stageRemoval,
   streamDataFiles,
   type Table,
 } from '../../lake/lake.ts';
+import { sumOf } from '../../shared/sum.ts';
 import type { UnchangedFiles } from '../inputs/precedence.ts';
 import type { Schema } from '../inputs/schema.ts';
 import type { Work } from '../work.ts';
@@ -63,6 +64,15 @@ const withoutReplaced = async (
   return { ...files, summary: { [removedRowsProperty]: String(rows) } };
 };
 
+const scanWithout = async ({ deps, session }: Work, table: Table, removed: readonly DataFile[]) => {
+  const paths = new Set(removed.map(({ path }) => path));
+  const plan = await planFiles(deps.lake, table);
+  return scanRanges(
+    { ...deps, session },
+    { ...plan, files: plan.files.filter(({ file }) => !paths.has(file.path)) },
+  );
+};
+
 /**
  * Builds a load's table changes: the schema changes, a rewrite of existing rows if their types change, and
  * the new rows.
@@ -76,7 +86,9 @@ export const tableChanges = async (
   const { deps, request, session, runId } = work;
   const { table, changes: columns, retyped } = plan;
   const replace = request.replace === true;
-  using existing = retyped.length > 0 && !replace ? await scan({ ...deps, session }, basis) : undefined;
+  const corrected = parts.flatMap(({ version }) => version?.replaces ?? []);
+  const removed = corrected.flatMap(({ files }) => files.map(({ file }) => file));
+  using existing = retyped.length > 0 && !replace ? await scanWithout(work, basis, removed) : undefined;
 
   let rewritten: string | undefined;
   if (existing && existing.plan.files.length > 0) {
@@ -102,6 +114,19 @@ export const tableChanges = async (
   if (replaced) {
     const { with: kept, ...removal } = await withoutReplaced(work, table, replaced, rewritten);
     return { changes: [{ table, schema: columns, ...removal, with: [...kept, ...data] }], written: data };
+  }
+
+  if (corrected.length > 0) {
+    const kept = rewritten ? await streamDataFiles({ lake: deps.lake, session }, table, rewritten) : [];
+    const summary = { [removedRowsProperty]: String(sumOf(corrected, ({ rows }) => rows)) };
+    const change: Change = {
+      table,
+      schema: columns,
+      replace: rewritten ? 'all' : removed,
+      with: [...kept, ...data],
+      summary,
+    };
+    return { changes: [change], written: data };
   }
 
   if (!rewritten) return { changes: [{ table, schema: columns, append: data }], written: data };

@@ -3,7 +3,7 @@
 
 import { randomUUID } from 'node:crypto';
 import { loadTable, scan } from '../../lake/lake.ts';
-import { allRows, quoteName } from '../../platform/duckdb/session.ts';
+import { allRows, type DuckSession, quoteName } from '../../platform/duckdb/session.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import type { Work } from '../work.ts';
 import type { Part } from './relations.ts';
@@ -12,6 +12,42 @@ import type { Part } from './relations.ts';
 const identityOf = ({ input, names }: Part): string[] => {
   const titles = ('format' in input.file && input.file.format.identity) || [];
   return names.filter((_, at) => titles.includes(input.columns[at]?.title ?? ''));
+};
+
+const store = async ({ connection }: DuckSession, query: string): Promise<string> => {
+  const name = quoteName(`rows_${randomUUID()}`);
+  await connection.run(`CREATE TABLE ${name} AS ${query}`);
+  return name;
+};
+
+/** Leaves one row out of `rows` for each row of the `known` relations that has the same values in `columns`. */
+export const withoutKnownRows = async (
+  session: DuckSession,
+  rows: string,
+  columns: readonly string[],
+  known: readonly string[],
+): Promise<{ rows: string; leftOut: number }> => {
+  const keys = columns.map(quoteName);
+  const list = keys.join(', ');
+  const all = [
+    `SELECT ${list} FROM ${rows} WHERE false`,
+    ...known.map((each) => `SELECT ${list} FROM ${each}`),
+  ];
+  const marked = await store(
+    session,
+    `SELECT n.*, row_number() OVER (PARTITION BY ${keys.map((key) => `n.${key}`).join(', ')} ORDER BY "__at")
+       <= coalesce("__count", 0) AS "__known"
+     FROM (SELECT *, row_number() OVER () AS "__at" FROM ${rows}) n
+     LEFT JOIN (SELECT ${list}, count(*) AS "__count" FROM (${all.join(' UNION ALL ')}) GROUP BY ALL) o
+       ON ${keys.map((key) => `n.${key} IS NOT DISTINCT FROM o.${key}`).join(' AND ')}
+     ORDER BY "__at"`,
+  );
+
+  const [found] = await allRows(session.connection, `SELECT count(*) AS n FROM ${marked} WHERE "__known"`);
+  return {
+    rows: `(SELECT * EXCLUDE ("__at", "__known") FROM ${marked} WHERE NOT "__known")`,
+    leftOut: Number(found?.['n']),
+  };
 };
 
 /**
@@ -24,12 +60,6 @@ export const openOverlapFilter = (
 ) => {
   const earlier: string[] = [];
 
-  const store = async (query: string): Promise<string> => {
-    const name = quoteName(`rows_${randomUUID()}`);
-    await session.connection.run(`CREATE TABLE ${name} AS ${query}`);
-    return name;
-  };
-
   const storedRows = async (identity: readonly string[]): Promise<string[]> => {
     const hasColumns = identity.every((name) => target.columns.some((column) => column.name === name));
     if (request.replace || !hasColumns) return [];
@@ -37,6 +67,7 @@ export const openOverlapFilter = (
     using existing = await scan({ ...deps, session }, await loadTable(deps.lake, request.table));
     return [
       await store(
+        session,
         `SELECT ${identity.map(quoteName).join(', ')} FROM ${existing.relation} WHERE NOT (${isReplaced})`,
       ),
     ];
@@ -47,28 +78,12 @@ export const openOverlapFilter = (
     if (identity.length === 0 || request.key) return part;
     if (earlier.length === 0) earlier.push(...(await storedRows(identity)));
 
-    const keys = identity.map(quoteName);
-    const list = keys.join(', ');
-    const known = [
-      `SELECT ${list} FROM ${part.rows} WHERE false`,
-      ...earlier.map((rows) => `SELECT ${list} FROM ${rows}`),
-    ];
-    const marked = await store(`
-      SELECT n.*, row_number() OVER (PARTITION BY ${keys.map((key) => `n.${key}`).join(', ')} ORDER BY "__at")
-        <= coalesce("__count", 0) AS "__known"
-      FROM (SELECT *, row_number() OVER () AS "__at" FROM ${part.rows}) n
-      LEFT JOIN (SELECT ${list}, count(*) AS "__count" FROM (${known.join(' UNION ALL ')}) GROUP BY ALL) o
-        ON ${keys.map((key) => `n.${key} IS NOT DISTINCT FROM o.${key}`).join(' AND ')}
-      ORDER BY "__at"`);
-
-    const [found] = await allRows(session.connection, `SELECT count(*) AS n FROM ${marked} WHERE "__known"`);
-    const count = Number(found?.['n']);
+    const { rows, leftOut: count } = await withoutKnownRows(session, part.rows, identity, earlier);
     if (count > 0)
       notices.push(
         `${part.input.file.name}: left out ${plainCount(count, 'row')} that an earlier file had, with the same ${identity.join(', ')}`,
       );
 
-    const rows = `(SELECT * EXCLUDE ("__at", "__known") FROM ${marked} WHERE NOT "__known")`;
     earlier.push(rows);
     return { ...part, rows };
   };

@@ -7,10 +7,7 @@ import {
   writeDataFiles,
 } from '../../lake/lake.ts';
 import { allRows, type DuckSession, quoteText } from '../../platform/duckdb/session.ts';
-import { ExpectedError } from '../../platform/errors.ts';
-import { plainCount } from '../../shared/wording/counted.ts';
 import { loadKind } from '../journal.ts';
-import type { LoadRequest } from '../request.ts';
 import type { Work } from '../work.ts';
 import type { Part } from './relations.ts';
 
@@ -86,44 +83,6 @@ export const lastReject = async ({ connection }: DuckSession, part: Part): Promi
     cells,
     relation: part.rejects[Number(last['origin'])] ?? '',
   };
-};
-
-/**
- * Whether a row was rejected because a value does not fit its column's type. Other errors also have `reason: 'value'`,
- * so the message is checked too.
- */
-const hasWrongType = ({ reason, message }: Reject): boolean =>
-  reason === 'value' && message.includes(': expected ');
-
-/**
- * Fails the load if too many rows were rejected, which suggests the wrong file or the wrong read options.
- * @throws ExpectedError
- */
-export const checkRejects = (
-  { maxQuarantined }: LoadRequest,
-  files: readonly {
-    readonly name: string;
-    readonly rows: number;
-    readonly leftOut?: number;
-    readonly quarantined: number;
-    readonly rejects: readonly Reject[];
-  }[],
-  /** Advice to append to the error if a value has the wrong type. */
-  advice = '',
-): void => {
-  const total = files.reduce((sum, { quarantined }) => sum + quarantined, 0);
-  const bad = files.find(({ rows, leftOut = 0, quarantined }) =>
-    maxQuarantined === undefined ? quarantined > rows + leftOut : total > maxQuarantined && quarantined > 0,
-  );
-  const [first] = bad?.rejects ?? [];
-  if (!bad || !first) return;
-
-  const share = `${bad.quarantined} of ${plainCount(bad.quarantined + bad.rows, 'row does', 'rows do')} not fit`;
-  const remedy = advice && hasWrongType(first) ? `. ${advice}` : '';
-  throw new ExpectedError(
-    `${bad.name}: ${share}, so nothing was loaded (see --max-quarantined). Line ${first.line}: ${first.message}${remedy}`,
-    1,
-  );
 };
 
 /**

@@ -45,7 +45,7 @@ const readersDuringCommit = async (table: string, ...args: string[]): Promise<st
 it('--readers changes who may read a table even if every file is already loaded, except in a dry run', async () => {
   await t.load(first, 'r.repeated', '--readers', 'lake');
   await t.load(first, 'r.repeated', '--readers', 'admin', '--dry-run');
-  expect((await t.load(first, 'r.repeated')).notices).toEqual([expect.stringContaining('stay lake')]);
+  expect((await t.load(first, 'r.repeated')).notices).toEqual([]);
   expect(await readersOf('r.repeated')).toBe('lake');
   const closed = await t.load(first, 'r.repeated', '--readers', 'admin');
   expect(await readersOf('r.repeated')).toBe('admin');

@@ -6,7 +6,6 @@ import { claimTable, commit, declaredReaders, loadTable, type Readers, type Tabl
 import type { Fence } from '../../platform/ledger/leases.ts';
 import { loadKind } from '../journal.ts';
 import type { LoadDeps, LoadRequest } from '../request.ts';
-import type { Work } from '../work.ts';
 
 /**
  * Returns who may read a table, as declared in its properties. Undefined if it declares nothing, so that the
@@ -70,23 +69,6 @@ export const applyReaders = async (
   { table, readers }: LoadRequest,
   fence: Fence,
 ): Promise<boolean> => readers !== undefined && changeReaders(deps, table, fence, () => readers);
-
-/** Says that the readers stay, in the first load that omits `--readers` after one that had it. */
-export const keptReadersNotices = async ({ deps, request, target }: Work): Promise<string[]> => {
-  if (request.readers !== undefined || target.readers === undefined || target.readers === 'admin') {
-    return [];
-  }
-
-  const { rows } = await deps.pool.query<{ arguments: string[] | null }>(
-    `SELECT input -> 'arguments' AS arguments FROM runs WHERE kind = $1 AND subject = $2 AND state = 'done'
-     ORDER BY seq DESC LIMIT 1`,
-    [loadKind, request.table],
-  );
-  const hadReaders = rows[0]?.arguments?.some((each) => each.startsWith('--readers='));
-  return hadReaders
-    ? [`the readers of ${request.table} stay ${readersText(target.readers)}; to change them, pass --readers`]
-    : [];
-};
 
 /** Formats a table's read permission in the syntax of the `--readers` option. */
 export const readersText = (readers: Readers): string =>

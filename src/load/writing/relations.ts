@@ -1,14 +1,24 @@
 import { randomUUID } from 'node:crypto';
 import { type Assumptions, type Column, type StageRowsOptions, stageRows } from '../../files/files.ts';
-import type { PrimitiveType } from '../../lake/lake.ts';
+import type { PrimitiveType, ScanPlan } from '../../lake/lake.ts';
 import { type DuckSession, quoteName, quoteText } from '../../platform/duckdb/session.ts';
 import { type Conversion, convertedValue, losesValue, needsZone } from '../inputs/conversions.ts';
 import type { Input } from '../inputs/input.ts';
 import { matchColumns, type Schema } from '../inputs/schema.ts';
+import type { LoadedFile } from '../journal.ts';
 import { readableType } from '../recipe/follow.ts';
 import type { Work } from '../work.ts';
 import { respelled } from './documents.ts';
 import { checkKeys } from './keys.ts';
+
+/** A file's relation to the loaded file whose place it takes in the journal. */
+type Version = {
+  readonly earlier: LoadedFile;
+  /** The names of the data files with the earlier rows that stay. Null if they are unknown. */
+  readonly keptFiles: readonly string[] | null;
+  /** For a correction: the earlier rows, which it removes. */
+  readonly replaces?: { readonly files: ScanPlan['files']; readonly rows: number };
+};
 
 /** A file's rows as SQL relations. */
 export type Part = {
@@ -27,6 +37,8 @@ export type Part = {
   readonly keys?: string;
   /** The number of valid rows that `rows` lacks because they were erased before. */
   readonly leftOut?: number;
+  /** Set for a loaded file that has grown or was corrected. */
+  readonly version?: Version;
   /** For a file without declared types: how its last column is read, and its type in the table. */
   readonly lastColumn?: {
     readonly reading: Column;
@@ -106,11 +118,14 @@ type Read = Pick<Part, 'assumptions' | 'rejects'> & {
   readonly readings?: readonly Column[];
 };
 
+/** `afterLine` leaves out a text file's first lines. */
+type PartOptions = StageRowsOptions & { readonly afterLine?: number | undefined };
+
 const readColumns = async (
   input: Input,
   targets: readonly PrimitiveType[],
   zones: readonly (string | undefined)[],
-  options: StageRowsOptions,
+  { afterLine, ...options }: PartOptions,
 ): Promise<Read> => {
   if ('typed' in input) {
     const { relation, columns, asText, rejects = [] } = input.typed;
@@ -124,7 +139,8 @@ const readColumns = async (
   }));
   // Another file of the load may have given a column a type that only SQL can validate, which needs line
   // numbers.
-  const lacksLines = !options.stage.withLines && targets.some((type) => readableType(type) !== type);
+  const needsLines = afterLine !== undefined || targets.some((type) => readableType(type) !== type);
+  const lacksLines = needsLines && !options.stage.withLines;
   const { relation, rejects, assumptions } = await stageRows(
     file,
     columns,
@@ -132,12 +148,13 @@ const readColumns = async (
       ? { ...options, stage: { ...options.stage, withLines: true } }
       : { ...options, inspected: text },
   );
+  const wanted = (rows: string): string => (afterLine ? `(FROM ${rows} WHERE line > ${afterLine})` : rows);
   return {
-    relation,
+    relation: wanted(relation),
     types: columns.map(({ type }) => type),
     readings: columns,
     assumptions,
-    rejects: rejects ? [rejects] : [],
+    rejects: rejects ? [wanted(rejects)] : [],
   };
 };
 
@@ -150,7 +167,7 @@ export const partOf = async (
   work: Work,
   input: Input,
   schema: Schema,
-  { zoneOf, ...options }: StageRowsOptions & { readonly zoneOf: (name: string) => string },
+  { zoneOf, ...options }: PartOptions & { readonly zoneOf: (name: string) => string },
 ): Promise<Part> => {
   const targets = matchColumns(schema.columns, input).filter((column) => column !== undefined);
   const { origin } = input.file;

@@ -10,8 +10,9 @@ import {
   tableFiles,
 } from '../../lake/lake.ts';
 import { ExpectedError } from '../../platform/errors.ts';
-import { precedenceProperty } from '../inputs/precedence.ts';
+import { precedenceProperty, precedences } from '../inputs/precedence.ts';
 import { fileHistory, loadedFiles, loadKind } from '../journal.ts';
+import { emptyMemory, memoryOf } from '../memory.ts';
 import { withOrigin } from '../recipe/origin.ts';
 import {
   columnsOf,
@@ -29,7 +30,8 @@ const recipesOf = (
   stored: Recipe,
   request: LoadRequest,
 ): Pick<Target, 'stored' | 'recipe' | 'keepsTypes'> => {
-  const recipe = withOrigin(request.recipe ? replacedRecipe(stored, request.recipe) : stored, request);
+  const given = withOrigin(request.recipe ? replacedRecipe(stored, request.recipe) : stored, request);
+  const recipe: Recipe = request.allSheets ? { ...given, sheets: 'all', sheet: undefined } : given;
   return { stored, recipe, keepsTypes: recipe.evolve === false && !request.evolve && stored !== emptyRecipe };
 };
 
@@ -54,7 +56,8 @@ export const findTarget = async ({ lake, pool }: LoadDeps, request: LoadRequest)
       loaded: [],
       replaced: [],
       readers: undefined,
-      precedence: 'name',
+      memory: emptyMemory,
+      precedence: undefined,
       ...recipesOf(emptyRecipe, request),
     };
   const { properties } = table.metadata;
@@ -72,7 +75,8 @@ export const findTarget = async ({ lake, pool }: LoadDeps, request: LoadRequest)
     loaded,
     replaced,
     readers: readersOf(table),
-    precedence: properties[precedenceProperty] === 'arrival' ? 'arrival' : 'name',
+    memory: isUnused ? emptyMemory : await memoryOf(pool, table, [...replaced, ...loaded]),
+    precedence: precedences.find((rule) => rule === properties[precedenceProperty]),
     ...recipesOf(stored, request),
     notices: isUnused ? [] : unappliedTypeNotices(table, request),
   };

@@ -14,7 +14,7 @@ afterAll(() => t.close());
 
 const rollBack = ({ runId }: LoadSummary) => t.lastro(['load', 'rollback', runId ?? '']);
 const update = async (table: string, text: string): Promise<LoadSummary> =>
-  t.load(await t.file('update.csv', text), table, '--key', 'id');
+  t.load(await t.file('update.csv', text), table, '--key', 'id', '--evolve');
 
 it('rolls back loads that wrote delete files, latest first', async () => {
   const state = () =>
@@ -40,7 +40,7 @@ it('rolls back loads that wrote delete files, latest first', async () => {
 it("an upsert keeps the later file's row for a shared key, even if columns are named like internal ones", async () => {
   await t.file('two/a.csv', 'line,problem\n1,a\n2,a\n');
   await t.file('two/b.csv', 'line,problem\n2,b\n3,b\n3,c\n');
-  const summary = await t.load(`${t.folder}/two`, 'u.two', '--key', 'line');
+  const summary = await t.load(`${t.folder}/two`, 'u.two', '--key', 'line', '--precedence', 'name');
   expect(summary).toMatchObject({ rows: 3, quarantined: 1, files: [{ rows: 2 }, { rows: 2 }] });
   expect(await t.rows('FROM u.two ORDER BY 1')).toEqual([
     [1, 'a'],

@@ -1,6 +1,6 @@
 import { type Change, openUpsert, streamDataFiles, type Table } from '../../lake/lake.ts';
 import { allRows, quoteName } from '../../platform/duckdb/session.ts';
-import { lostKeysNotice, type UnchangedFiles } from '../inputs/precedence.ts';
+import { requirePrecedence, type UnchangedFiles } from '../inputs/precedence.ts';
 import type { Schema } from '../inputs/schema.ts';
 import type { Work } from '../work.ts';
 import type { Part } from './relations.ts';
@@ -38,21 +38,22 @@ const lastValues = (
   return `(SELECT ${keyList}, ${values.join(', ')} FROM ${union(listed)} GROUP BY ${keyList})`;
 };
 
-const maxNamedLosers = 5;
-
 /**
  * Returns a relation of the keys to write. If there are several files, `__file` is the index of the one that wins each
  * key. A key that only unchanged files have is left out, unless they all apply.
+ * @throws ExpectedError if it is unclear which file should win
  */
-const winningKeys = async (
-  { session: { connection }, notices }: Work,
-  { parts, unchanged }: KeyedLoad,
-  keyList: string,
+export const winningKeys = async (
+  work: Work,
+  { parts, unchanged }: Pick<KeyedLoad, 'parts' | 'unchanged'>,
+  key: readonly string[],
 ): Promise<string> => {
   if (parts.length <= 1) {
     return parts[0]?.keys ?? '';
   }
 
+  const { connection } = work.session;
+  const keyList = key.map(quoteName).join(', ');
   const names = parts.map(({ input }) => input.file.name);
   const numbered = parts.map(
     ({ keys, input }, at) =>
@@ -60,17 +61,18 @@ const winningKeys = async (
   );
   await connection.run(
     `CREATE OR REPLACE TABLE latest_keys AS
-     SELECT ${keyList}, max("__file") AS "__file", max("__file") FILTER ("__new") AS "__newest"
+     SELECT ${keyList}, max("__file") AS "__file", max("__file", 2) FILTER ("__new") AS "__newest"
      FROM ${union(numbered)} GROUP BY ${keyList} ${unchanged?.appliesAll ? '' : 'HAVING bool_or("__new")'}`,
   );
 
   const losses = await allRows(
     connection,
-    `SELECT "__newest" AS loser, count(*) AS n, max("__file") AS winner FROM latest_keys
-     WHERE "__file" > "__newest" GROUP BY 1 ORDER BY 2 DESC, 1 LIMIT ${maxNamedLosers}`,
+    `SELECT DISTINCT loser, "__file" AS winner FROM (SELECT "__file", unnest("__newest") AS loser FROM latest_keys)
+     WHERE loser < "__file" ORDER BY ALL`,
   );
-  for (const { loser, n, winner } of losses) {
-    notices.push(lostKeysNotice(names[Number(loser)] ?? '', Number(n), names[Number(winner)] ?? ''));
+  for (const loss of losses) {
+    const [loser = '', winner = ''] = [names[Number(loss['loser'])], names[Number(loss['winner'])]];
+    requirePrecedence(work, { loser, winner, isWinnerNew: !unchanged?.names.has(winner) });
   }
   return '(SELECT * EXCLUDE ("__newest") FROM latest_keys)';
 };
@@ -96,7 +98,7 @@ export const upsertChange = async (
     Number((await allRows(session.connection, `SELECT count(*) AS n FROM ${rows}`))[0]?.['n']);
   step(`matching the keys of ${request.table}`);
   const keyList = key.map(quoteName).join(', ');
-  const keys = await winningKeys(work, load, keyList);
+  const keys = await winningKeys(work, load, key);
   const latest = parts.map(({ rows, input }, at) =>
     at === parts.length - 1 && !load.unchanged?.names.has(input.file.name)
       ? rows

@@ -42,6 +42,7 @@ import { baseOf, type Capture, openPageReader, type ReaderDeps, sha256 } from '.
 import { afterPause } from '../extract/pagination.ts';
 import type { FailpointHook } from '../fault-injection.ts';
 import { withoutErased } from './erased-records.ts';
+import { sinceOfSlices } from './new-slices.ts';
 import { nextStep, sinceOf } from './next-request.ts';
 import { type RenameDeps, watchColumnNames } from './renamed-columns.ts';
 import { keyPathsOf, type RepeatedKeys, type StoredPage, watchRepeatedKeys } from './repeated-keys.ts';
@@ -184,6 +185,7 @@ const readWindow = async (
   const keptOut = await keptOutWindows(deps.pool, { pipeline: pipeline.name, source: cadence });
   const requests = requestsOf(pipeline, cadence, window, keptOut);
   const since = sinceOf(source, request);
+  const sinceFor = await sinceOfSlices(deps.pool, request, since);
   const fetched = fetchedAs(pipeline, deps.env, { from: requests[0]?.from ?? window.from, to: window.to });
   const reading = await openReading(
     deps,
@@ -222,7 +224,7 @@ const readWindow = async (
       const pageRequest = {
         ...range,
         slice,
-        since,
+        since: sinceFor(range.slice),
         last: steps.add(range.to, -1),
         isAsOf,
         zone: pipeline.zone,

@@ -53,7 +53,6 @@ export const nextStep = (
     latest: cursor?.latest,
     partial: at.partial ?? read.partial,
     notice: at.notice ?? read.notice,
-    shortfall: at.shortfall ?? read.shortfall,
     columns: at.columns ?? read.columns,
     layout: at.layout ?? read.layout,
     types: at.types ?? read.types,

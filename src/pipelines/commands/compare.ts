@@ -50,7 +50,7 @@ const advice = (pipeline: Pipeline, { differences }: Comparison): string[] => {
     );
   else if (extra.count > 0)
     lines.push(
-      `to correct silver: lastro pipeline run ${name} --refill (if most rows are gone, lower windows.guard first)`,
+      `to correct silver: lastro pipeline run ${name} --refill (if most rows are gone, add --max-shrink 100%)`,
     );
   else if (isStale || pending.count > 0) lines.push(`to load them now: lastro pipeline run ${name} --refill`);
   return lines;

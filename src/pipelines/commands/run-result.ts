@@ -6,6 +6,7 @@ import type { Pipeline } from '../definition/declaration.ts';
 import { abandonedWindows } from '../missing-windows.ts';
 import { failingChecks } from '../quality/outcomes.ts';
 import type { PipelineRun, RunOptions } from '../run.ts';
+import { describeRejectedUpdates } from '../transform/rejected-updates.ts';
 
 export type PipelineResult = RunResult & { readonly fields: PipelineRun & { readonly error?: string } };
 
@@ -29,6 +30,8 @@ export const judgeRun = async (
   const quarantined = sumOf(windows, ({ report: { quarantined: all = 0, newEntries = all } }) =>
     Math.min(all, newEntries),
   );
+  // These sentences explain the run's rejected updates, with a more exact remedy.
+  const widened = windows.flatMap(({ report }) => report.incomplete ?? []);
 
   return {
     subject: pipeline.name,
@@ -38,7 +41,8 @@ export const judgeRun = async (
     error: failed && new ExpectedError(failed.error ?? 'a window failed', 1),
     incomplete: [
       ...(defersWindows ? [] : await abandonedWindows(db, pipeline, { cadence })),
-      ...windows.flatMap(({ report }) => report.incomplete ?? []),
+      ...widened,
+      ...(layer === 'gold' || widened.length > 0 ? [] : await describeRejectedUpdates(db, pipeline)),
       ...goldFailures.map(({ gold, owner }) => `gold.${gold} of pipeline ${owner} is stale`),
     ],
     critical: checks

@@ -27,9 +27,9 @@ import { needsAttention, neverPlanned, type PipelineStatus, pipelineStatus } fro
 import { findOutdated } from '../outdated/outdated.ts';
 import { type Listed, loadPipelines, pipelineNamed } from '../registry.ts';
 import { type PipelineRun, runPipeline } from '../run.ts';
+import { isEditedSinceFailure } from '../runs.ts';
 import { withSession } from '../session.ts';
 import { assistTyping } from '../transform/1-type/shared-typing.ts';
-import { describeLostField } from '../transform/lost-fields.ts';
 import { blankResult, judgeRun, type PipelineResult } from './run-result.ts';
 
 /** Runs `work` with the dependencies of the pipeline commands, and closes them afterwards. */
@@ -90,6 +90,7 @@ export type RunCommandOptions = {
   fetch?: boolean;
   layer?: string;
   limit?: number;
+  maxShrink?: number;
   parallel: number;
   check?: boolean;
   json?: boolean;
@@ -128,6 +129,13 @@ export const chosen = async (
   return inUse.map(({ pipeline }) => pipeline);
 };
 
+const withMaxShrink = (pipeline: Pipeline, percent: number | undefined): Pipeline => {
+  const { windows } = pipeline;
+  if (percent === undefined || !('full' in windows)) return pipeline;
+
+  return { ...pipeline, windows: { ...windows, guard: { minShare: (100 - percent) / 100, minRows: 0 } } };
+};
+
 const runChosen = async (
   context: CliContext,
   deps: CommandDeps,
@@ -146,7 +154,11 @@ const runChosen = async (
 
   const result = await mapSettled(pipelines, options.parallel, async (pipeline): Promise<PipelineResult> => {
     try {
-      const run = await runPipeline(deps, pipeline, request);
+      const retryNow = request.retryNow || (await isEditedSinceFailure(deps.pool, pipeline));
+      const run = await runPipeline(deps, withMaxShrink(pipeline, options.maxShrink), {
+        ...request,
+        retryNow,
+      });
       // A worker reports outdated days itself, once for each edit.
       const isByWorker = runOrigin(context.env).jobId !== undefined;
       const outdated = isByWorker ? undefined : await findOutdated(deps, pipeline);
@@ -339,7 +351,7 @@ const showStatus = (status: PipelineStatus): string => {
     lines.push(
       `  ${severity.toUpperCase()}: check "${name}" ${outcome === 'error' ? 'could not be run' : 'failed'}`,
     );
-  for (const lost of status.lostFields) lines.push(`  WARNING: ${describeLostField(lost)}`);
+  lines.push(...status.incomplete.map((reason) => `  INCOMPLETE: ${reason}`));
   if (modelChanged) lines.push('  model changed: the next run rebuilds silver (see `lastro pipeline plan`)');
   if (status.outdated) lines.push(`  OUTDATED: ${status.outdated.notice}`);
   if (quarantined > 0) lines.push(`  ${quarantined} in quarantine`);

@@ -114,13 +114,23 @@ const firstChangesPage = async (
   await requireCursorValues(table, cursor);
 
   const { columns, readsAll, notice } = columnChanges(table, knownColumns);
-  const since = readsAll ? null : watermark;
+  // A time in the future would hide every change before it, so it is no watermark.
+  const isTime = /^(date|timestamp)/.test(cursor.type);
+  const [[ahead] = []] =
+    isTime && watermark !== null
+      ? await table.query(
+          `SELECT CASE WHEN ${cursor.literal(watermark)} > CURRENT_TIMESTAMP THEN 'ahead' END`,
+        )
+      : [];
+  const isPast = isTime ? `${cursor.orderSql} <= CURRENT_TIMESTAMP` : 'true';
+
+  const since = readsAll || ahead ? null : watermark;
   const [[start = null] = []] =
     since === null ? [] : await table.query(`SELECT ${table.minusSql(cursor, since, overlap)}`);
 
   // The watermark is taken before the rows, so that the next read has those which change behind this one.
   const [[latest] = []] = await table.query(
-    `SELECT ${cursor.positionSql} FROM ${table.fromSql} WHERE ${sinceSql(cursor, start)} ORDER BY ${cursor.orderSql} DESC LIMIT 1`,
+    `SELECT ${cursor.positionSql} FROM ${table.fromSql} WHERE ${sinceSql(cursor, start)} AND ${isPast} ORDER BY ${cursor.orderSql} DESC LIMIT 1`,
   );
   const isEveryRow =
     start !== null &&

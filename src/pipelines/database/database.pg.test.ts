@@ -133,8 +133,10 @@ describe('PostgreSQL', () => {
     await t.postgres.run(`DROP TABLE lojas; CREATE TABLE lojas (id int PRIMARY KEY, ativa boolean);
       INSERT INTO lojas VALUES (1, true)`);
 
-    expect(await t.pipeline('run', 'lojas', '--refill')).not.toContain('the source renamed');
-    expect(await t.rows('SELECT id, fax, ativa FROM silver.lojas')).toEqual([[1, null, true]]);
+    expect(await t.pipeline('run', 'lojas', '--refill')).toContain("silver.discontinued: ['fax']");
+    await edit('lojas', 'silver: {', "silver: { discontinued: ['fax'],");
+    await t.pipeline('run', 'lojas', '--refill');
+    expect(await t.rows('SELECT id, fax, ativa FROM silver.lojas')).toEqual([[1, 'x', true]]);
   });
 
   it('a proposed pipeline follows its table, and the comparison and a backfill deal with what a cursor misses', async () => {
@@ -233,12 +235,10 @@ describe('PostgreSQL', () => {
     expect(await t.pipeline('status', 'filmes', '--check')).toMatch(/^(?!.*FAILED).* 0 holes/s);
   });
 
-  it('the comparison and its check name a column that the source has lost, until the definition ignores it', async () => {
+  it('a backfill and the comparison name a column that the source has lost, until the definition ignores it', async () => {
     await t.postgres.run('ALTER TABLE filmes DROP length, ADD duration int');
 
-    expect(await t.pipeline('backfill', 'filmes', '--from', '2020-01-01')).toMatch(
-      /check "source".*no longer has the column length;/,
-    );
+    expect(await t.pipeline('backfill', 'filmes', '--from', '2020-01-01')).toContain('no value for length');
     expect(await t.pipeline('compare', 'filmes')).toMatch(
       /differs.*FAILED.*no longer has the column length;/s,
     );
@@ -270,6 +270,26 @@ describe('PostgreSQL', () => {
     expect(await t.pipeline('status', 'taxas')).toContain('check "source" failed');
     expect(await t.pipeline('compare', 'taxas')).toContain('equals its source');
     expect(await t.pipeline('status', 'taxas')).not.toContain('check "source" failed');
+  });
+
+  it('the daily comparison removes deleted rows unless they are most, and a future cursor hides no change', async () => {
+    const count = async (name: string) => String(await t.rows(`SELECT count(*) FROM silver.${name}`));
+    for (const [name, deleted, kept] of [
+      ['poucas', 2, '10'],
+      ['muitas', 8, '12'],
+    ] as const) {
+      await t.postgres.run(`CREATE TABLE ${name} (id int PRIMARY KEY, atualizado_em timestamptz NOT NULL);
+        INSERT INTO ${name} SELECT i, '2020-01-01' FROM generate_series(1, 10) i; INSERT INTO ${name} VALUES (11, '2999-01-01')`);
+      await t.propose(name, t.postgres.url);
+      await t.pipeline('run', name);
+
+      await t.postgres.run(
+        `INSERT INTO ${name} VALUES (12, '2021-01-01'); DELETE FROM ${name} WHERE id <= ${deleted}`,
+      );
+      await t.database.pool.query("UPDATE pipeline_checks SET checked_at = checked_at - interval '2 days'");
+      await t.pipeline('run', name, '--refill');
+      expect(await count(name)).toBe(kept);
+    }
   });
 
   it('`new` explains a missing table, key or option without showing the password', async () => {

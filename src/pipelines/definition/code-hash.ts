@@ -39,6 +39,13 @@ export const silverHash = ({ silver, source, checks, zone }: Pipeline): string =
   return hashDefinition({ model, records: source.records ?? null, quarantining, zone });
 };
 
+/** Hashes a whole definition, except the values of its headers, which may differ in every process. */
+export const definitionHash = ({ source, ...rest }: Pipeline): string =>
+  hashDefinition({
+    ...rest,
+    source: source.kind === 'http' ? { ...source, headers: Object.keys(source.headers ?? {}) } : source,
+  });
+
 /** Hashes the order of silver's columns and its partitioning, which `silverHash` leaves out. */
 export const layoutHash = ({ silver }: Pipeline): string =>
   `${hashDefinition(Object.keys(silver.columns))}.${hashDefinition(silver.partition ?? null)}`;

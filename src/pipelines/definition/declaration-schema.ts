@@ -52,7 +52,7 @@ const request = {
   jsonBody: jsonBody.optional(),
   pagination: z
     .discriminatedUnion('kind', [
-      z.strictObject({ kind: z.literal('none') }),
+      z.strictObject({ kind: z.literal('none'), ignoreCounts: z.literal(true).optional() }),
       z.strictObject({ kind: z.literal('page'), ...counted, first: whole(0) }),
       z.strictObject({ kind: z.literal('offset'), ...counted, first: whole(0) }),
       z.strictObject({
@@ -190,6 +190,7 @@ const silver = z.strictObject({
   parentKey: z.union([someNames, z.literal(false)]).optional(),
   newest: names.optional(),
   ignore: names.optional(),
+  discontinued: names.optional(),
   schema: z.looseObject({}).optional(),
   contract: z
     .strictObject({ table: z.enum(['evolve', 'freeze']).optional(), columns: mode, types: mode })

@@ -262,7 +262,7 @@ export type Cadence = {
   readonly lookback?: number;
   /**
    * Max time range of one request, in minutes, hours or days according to `every`. Longer ranges are split.
-   * Default 366, or 1 if the key has only one end of the request's range.
+   * Default 366, or 1 if the request or the columns name only one end of the range.
    */
   readonly requestSpan?: number;
   /**
@@ -391,6 +391,8 @@ export type Silver = {
   readonly newest?: readonly string[];
   /** Paths of fields that stay out of silver and its quarantine. Bronze keeps them. */
   readonly ignore?: readonly string[];
+  /** Columns that the source no longer sends. A row that arrives without a value in one keeps its earlier value. */
+  readonly discontinued?: readonly string[];
   /** Schema that each record must satisfy, in addition to the column types. */
   readonly schema?: RecordSchema;
   readonly contract?: Contract;
@@ -407,7 +409,7 @@ export type Silver = {
   readonly deletes?: { readonly field: string; readonly value: string; readonly all?: string };
   /** For tables of many rows: how silver is partitioned, for instance `{ column: 'data', by: 'year' }`. */
   readonly partition?: { readonly column: string; readonly by: 'day' | 'month' | 'year' | 'identity' };
-  /** Max rows that one run may quarantine before it fails. Default: 5 % of its rows. */
+  /** Max rows that one run may quarantine before it fails. Default: 5% of its rows, or three unless they are over half. */
   readonly budget?: { readonly rows: number } | { readonly share: number };
   /**
    * Returns the min number of records that the source must return for a request's time range and slice. With

@@ -71,7 +71,7 @@ export const requestBody = ({ body, jsonBody }: RequestTemplate): RequestBody | 
  * number or an offset are checked like numbered pages. If rows have shifted, the window is read again.
  */
 export type Pagination =
-  | { readonly kind: 'none' }
+  | { readonly kind: 'none'; readonly ignoreCounts?: true }
   | ({ readonly kind: 'page'; readonly first?: number } & Counted)
   | ({ readonly kind: 'offset'; readonly first?: number } & Counted)
   | ({ readonly kind: 'cursor'; readonly at: string; readonly param?: string } & CursorOptions & Linked)

@@ -15,7 +15,8 @@ const listRequest = (request: Omit<ParentRequest, 'slice'>): object => ({
   method: request.method ?? (typeof requestBody(request) === 'object' ? 'POST' : 'GET'),
   path: request.path,
   body: requestBody(request),
-  pagination: request.pagination ?? { kind: 'none' },
+  pagination:
+    request.pagination && request.pagination.kind !== 'none' ? request.pagination : { kind: 'none' },
 });
 
 const httpRequest = (source: HttpSource): object => {

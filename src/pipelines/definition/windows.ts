@@ -3,6 +3,7 @@ import type { Window } from '../../platform/ledger/ledger.ts';
 import { startOf, startOfDay, wallClock } from '../../shared/zones.ts';
 import { defaultCrons } from './cron.ts';
 import type { Cadence, Pipeline, Slice } from './declaration.ts';
+import { hasPlaceholder } from './url-template.ts';
 
 export const hourMs = 3_600_000;
 export const dayMs = 24 * hourMs;
@@ -137,26 +138,53 @@ export type RangeRequest = { readonly slice: Slice; readonly from: Date; readonl
  * The cadence by which a pipeline requests ranges. Streams and incremental sources have none: a stream is read for the
  * whole window, and an incremental source from its cursor.
  */
-const rangedCadence = (pipeline: Pipeline, name: CadenceName): Cadence | undefined =>
+export const rangedCadence = (pipeline: Pipeline, name: CadenceName): Cadence | undefined =>
   pipeline.source.kind === 'stream' || isIncremental(pipeline) ? undefined : cadenceNamed(pipeline, name);
 
-/** The ends of the request's range that are key columns, as the day of a report of totals is. */
-const keyedEnds = ({ silver: { key, columns } }: Pipeline): Set<'from' | 'to'> =>
+/** The ends of the request's range that fill one of these columns, as the day of a report of totals does. */
+const endsIn = ({ silver: { columns } }: Pipeline, names: readonly string[]): Set<'from' | 'to'> =>
   new Set(
-    key.flatMap((name) => {
+    names.flatMap((name) => {
       const from = columns[name]?.from;
       return typeof from === 'object' && 'request' in from ? [from.request] : [];
     }),
   );
 
-export const isKeyedByRequest = (pipeline: Pipeline): boolean => keyedEnds(pipeline).size > 0;
+export const isKeyedByRequest = (pipeline: Pipeline): boolean =>
+  endsIn(pipeline, pipeline.silver.key).size > 0;
 
 /**
- * Max windows in one request. A key with one end of the range names one window, so a wider request would give one row
- * for several. A key with both ends describes a range of any length.
+ * Whether the requests, the key or the columns name only one end of the range. That names one window, so a wider
+ * request would get only one of its windows, or date the rows of several as one.
  */
+export const namesOneEnd = (pipeline: Pipeline): boolean => {
+  const { source, silver } = pipeline;
+  const requests = source.kind === 'http' ? [source, source.parent] : [];
+  const names = (...placeholders: string[]): boolean =>
+    requests.some((request) => request && hasPlaceholder(request, ...placeholders));
+
+  const inColumns = [silver.key, Object.keys(silver.columns)].some(
+    (each) => endsIn(pipeline, each).size === 1,
+  );
+  return inColumns || (names('from') !== names('to', 'last') && !isIncremental(pipeline));
+};
+
+/** Max windows in one request. */
 export const requestSpanOf = (pipeline: Pipeline, { requestSpan }: Cadence): number =>
-  requestSpan ?? (keyedEnds(pipeline).size === 1 ? 1 : 366);
+  requestSpan ?? (namesOneEnd(pipeline) ? 1 : 366);
+
+/** For each cadence, the length in milliseconds above which a stored request lacks data. Empty if none does. */
+export const maxRequestLengths = (pipeline: Pipeline): Partial<Record<CadenceName, number>> => {
+  const lengths = cadenceNames.flatMap((name) => {
+    const cadence = namesOneEnd(pipeline) && rangedCadence(pipeline, name);
+    if (!cadence) return [];
+
+    // Half a window allows for a day on which the clocks change.
+    const windowMs = { minute: 60_000, hour: hourMs, day: dayMs }[cadence.every];
+    return [[name, (requestSpanOf(pipeline, cadence) + 0.5) * windowMs]];
+  });
+  return Object.fromEntries(lengths);
+};
 
 /** The earlier range that a window which begins at `start` requests again. It is empty without a `lookback`. */
 export const lookbackOf = (pipeline: Pipeline, name: CadenceName, start: Date): Window => {

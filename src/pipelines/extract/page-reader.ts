@@ -134,7 +134,6 @@ export type PageRead = {
   /** The reason why a full snapshot may be incomplete, if there is one. */
   readonly partial?: string | undefined;
   readonly notice?: string | undefined;
-  readonly shortfall?: string | undefined;
   readonly isEveryRow?: boolean | undefined;
   readonly columns?: readonly string[] | undefined;
   readonly types?: SourcePage['types'];
@@ -294,8 +293,8 @@ const acceptPage = (
       lastPage: response,
     };
     const shortfall = partial ? undefined : shortfallOf(source.pagination, read);
-    const notice = shortfall ? undefined : endNotice(source.pagination, state, response);
-    return { response, records, partial, shortfall, notice };
+    if (shortfall) throw new PaginationLostError(shortfall);
+    return { response, records, partial, notice: endNotice(source.pagination, state, response) };
   } catch (error) {
     throw error instanceof PaginationLostError ? new Refusal('incomplete', error.message) : error;
   }
@@ -369,8 +368,8 @@ const readHttp = async (
     detail: refusal?.message ?? null,
     watermark: null,
   };
-  const { after, response, partial, shortfall, notice } = accepted ?? {};
-  return { capture, after, response, partial, shortfall, notice };
+  const { after, response, partial, notice } = accepted ?? {};
+  return { capture, after, response, partial, notice };
 };
 
 const readCustom = async (

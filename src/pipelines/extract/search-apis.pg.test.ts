@@ -2,17 +2,10 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { runCommand } from '../../../test/services/builders/command-line.ts';
 import * as apis from '../../../test/services/servers/public-apis/searches.ts';
-import {
-  type Handler,
-  json,
-  type ScriptedApi,
-  scriptedApi,
-} from '../../../test/services/servers/scripted-api.ts';
+import { type Handler, type ScriptedApi, scriptedApi } from '../../../test/services/servers/scripted-api.ts';
 import { register } from '../cli.ts';
-import { definePipeline } from '../define.ts';
 import type { Pipeline } from '../definition/declaration.ts';
 import type { HttpSourceInput } from '../definition/input.ts';
-import { pipelineStatus } from '../monitoring/status.ts';
 import { loadPipelines, pipelineNamed } from '../registry.ts';
 
 let api: ScriptedApi;
@@ -108,40 +101,4 @@ it('a day without values in SGS fails until the source declares emptyOn', async 
   expect(await load(api.makePipeline({ source }))).toContain('status 404');
   await api.run(mended);
   expect(await api.states(mended)).toEqual(['done']);
-});
-
-it('a renamed field is named in the run and in status, until its column lists both names', async () => {
-  const columns = { id, refunded: { type: 'int' }, note: { type: 'string' } } as const;
-  const pipeline = api.makePipeline({
-    source: { path: '/?day={from:date}', pagination: { kind: 'none' } },
-    silver: { columns },
-  });
-  const records: object[] = [];
-  api.handler = (_, response) => json(response, records);
-  const noticesAfter = async (...added: object[]): Promise<string | undefined> => {
-    api.fixture.setClock(`2024-01-1${records.push(...added)}T12:00:00Z`);
-    return (await api.run(pipeline)).windows[0]?.report.notices?.join();
-  };
-  const lostIn = async (each: Pipeline) => (await pipelineStatus(api.fixture.deps, each, [])).lostFields;
-
-  await noticesAfter({ id: 'a', refunded: 1, note: 'x' }, { id: 'b', refunded: 2 });
-  expect(await noticesAfter({ id: 'c', refunded: null })).toBe('');
-  expect(await noticesAfter({ id: 'd', back: 4, note: 'y' }, { id: 'e', back: 5, note: 'z' })).toContain(
-    'field "refunded" is missing from the newest records',
-  );
-  expect(await lostIn(pipeline)).toEqual([{ column: 'refunded', fields: ['refunded'] }]);
-
-  const refunded = { type: 'int', from: ['back', 'refunded'] } as const;
-  const mended = definePipeline({
-    ...pipeline,
-    silver: { ...pipeline.silver, columns: { ...columns, refunded } },
-  });
-  await api.run(mended, {}, 0);
-
-  const rows = await api.fixture.rows(`silver.${pipeline.name}`, 'id, refunded');
-  expect(rows.map((row) => row['refunded'])).toEqual([1, 2, null, 4, 5]);
-  expect(await lostIn(mended)).toEqual([]);
-  expect(() => definePipeline({ ...mended, personal: { refunded: 'masked' } })).toThrow(
-    'from cannot be a list',
-  );
 });

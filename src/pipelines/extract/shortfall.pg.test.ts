@@ -71,10 +71,10 @@ it.each<[object, Pagination | undefined, string]>([
   [{ total: 10, limit: 8 }, undefined, '8 records arrived, but "total" is 10'],
   [{ meta: { totalCount: 10 } }, pages, "add total: 'meta.totalCount' to it"],
 ])(
-  'a list that falls short of %j removes nothing, and names the setting',
+  'a list that falls short of %j fails its window, and names the setting',
   async (envelope, pagination, notice) => {
     const outcome = await secondDay(() => envelope, pagination);
-    expect(outcome?.report).toMatchObject({ removed: 0, notices: [expect.stringContaining(notice)] });
+    expect(outcome).toMatchObject({ state: 'failed', error: expect.stringContaining(notice) });
   },
 );
 
@@ -84,12 +84,8 @@ it.each<[string, (page: number) => object, Pagination | undefined]>([
   ['moved while paging', (page) => ({ totalCount: 8 + page }), pages],
   ['was reached', () => ({ totalCount: 8, totalPages: 2 }), pages],
   ['is declared wrong', () => ({ totalCount: 99 }), { ...pages, ignoreCounts: true }],
+  ['of pages is declared wrong', () => ({ totalPages: 9 }), { kind: 'none', ignoreCounts: true }],
   ['is not of this list', () => ({ totalCount: 99 }), { kind: 'none' }],
 ])('a list whose total %s still removes the rows that it lacks', async (_, envelope, pagination) => {
   expect((await secondDay(envelope, pagination))?.report).toMatchObject({ removed: 2 });
-});
-
-it('a shortfall of more than half of the rows still fails', async () => {
-  const outcome = await secondDay(() => ({ quantidadeTotalRegistro: 10 }), undefined, 3);
-  expect(outcome?.error).toContain('expected at least 5');
 });

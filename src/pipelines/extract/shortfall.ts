@@ -1,6 +1,6 @@
 /**
  * Compares what a list's responses say about its size with what arrived, in the fields that the definition does not
- * declare. A shortfall does not fail the run, but no deletions are derived from that list.
+ * declare. A shortfall fails the window.
  */
 import { counted } from '../../shared/wording/counted.ts';
 import type { Pagination } from '../definition/declaration.ts';
@@ -54,7 +54,7 @@ export const shortfallOf = (
   const paged = pagination?.kind === 'none' ? undefined : pagination;
   const declaresCount =
     paged?.total !== undefined && !isNamed(paged.total.split('.').at(-1) ?? '', pageCountNames);
-  if (declaresCount || paged?.ignoreCounts) return undefined;
+  if (declaresCount || pagination?.ignoreCounts) return undefined;
 
   const counts = Object.entries(stated).flatMap(([path, count]): [string, number][] =>
     count === null ? [] : [[path, count]],
@@ -62,7 +62,9 @@ export const shortfallOf = (
   const isOfPages = ([path]: [string, number]): boolean =>
     isNamed(path.split('.').at(-1) ?? '', pageCountNames);
   const remedy = (setting: string): string =>
-    paged ? `check the pagination, and add ${setting} to it` : `declare the pagination, with ${setting}`;
+    paged
+      ? `check the pagination, and add ${setting} to it, or ignoreCounts: true if nothing is missing`
+      : `declare the pagination, with ${setting}, or { kind: 'none', ignoreCounts: true } if nothing is missing`;
 
   // `kind: 'none'` is the declared way to say that a higher total is not this list's.
   const totals = [

@@ -11,7 +11,7 @@ import { failingChecks } from '../quality/outcomes.ts';
 import { isModelChanged, pipelineKind } from '../runs.ts';
 import { withLazySession } from '../session.ts';
 import { countQuarantine } from '../transform/4-commit/quarantine.ts';
-import { readLostFields } from '../transform/lost-fields.ts';
+import { describeRejectedUpdates } from '../transform/rejected-updates.ts';
 import type { PipelineDeps } from '../types.ts';
 import { measureFreshness, tableAges, windowAge } from './freshness.ts';
 import { fetchRetention, isRetentionCritical } from './replication-lag.ts';
@@ -27,9 +27,11 @@ export const needsAttention = ({
   stale,
   tables,
   hold,
+  incomplete,
   failingChecks: checks,
 }: PipelineStatus): boolean =>
   stale ||
+  incomplete.length > 0 ||
   checks.some(({ failsStatus }) => failsStatus) ||
   cadences.some(({ failed, holes }) => failed > 0 || holes.length > 0) ||
   tables.some((table) => table.stale) ||
@@ -77,7 +79,7 @@ export const pipelineStatus = async (deps: PipelineDeps, pipeline: Pipeline, gra
     ...(outdated && { outdated }),
     quarantined: await countQuarantine(deps, pipeline),
     failingChecks: await failingChecks(pool, pipeline),
-    lostFields: await readLostFields(pool, pipeline),
+    incomplete: await describeRejectedUpdates(pool, pipeline),
     // Names of the stale gold tables.
     goldOwed: staleGold,
     lastRuns: await listRuns(pool, { kinds: [pipelineKind], subject: pipeline.name, limit: 5 }),

@@ -8,7 +8,13 @@ import { wallClock } from '../../shared/zones.ts';
 import { layoutHash } from '../definition/code-hash.ts';
 import type { Pipeline } from '../definition/declaration.ts';
 import { addressHash, addressVariable, declaredStart, requestHash } from '../definition/request-hash.ts';
-import { type CadenceName, isoWindow, readsFullLists, returnsChanges } from '../definition/windows.ts';
+import {
+  type CadenceName,
+  isoWindow,
+  maxRequestLengths,
+  readsFullLists,
+  returnsChanges,
+} from '../definition/windows.ts';
 
 export type RequestDeps = { readonly pool: Db; readonly env: NodeJS.ProcessEnv };
 
@@ -85,12 +91,19 @@ export const outdatedSets = async (deps: RequestDeps, pipeline: Pipeline): Promi
 
   const { rows } = await deps.pool.query<OutdatedSet>(
     `SELECT set_id AS "setId", source AS cadence, least(window_from, declared_from) AS "from", window_to AS "to",
-       completed_at AS "completedAt", fetched_as <> $2 AS "isRequestChanged", declared_from IS NOT NULL AS "wasDeclared",
+       completed_at AS "completedAt", fetched_as <> $2 OR is_wide AS "isRequestChanged", declared_from IS NOT NULL AS "wasDeclared",
        watermark IS NOT NULL AS "hasWatermark"
-     FROM pipeline_sets
-     WHERE pipeline = $1 AND state = 'merged' AND replaced_by IS NULL AND (fetched_as <> $2 OR declared_from < $3)
+     FROM pipeline_sets s, LATERAL (SELECT $4::jsonb ? s.source AND NOT s.progress ? 'removes' AND EXISTS (
+       SELECT FROM pipeline_captures c WHERE c.set_id = s.set_id AND refused IS NULL
+         AND 1000 * extract(epoch FROM range_to - range_from) > ($4::jsonb ->> s.source)::numeric) AS is_wide) w
+     WHERE pipeline = $1 AND state = 'merged' AND replaced_by IS NULL AND (fetched_as <> $2 OR declared_from < $3 OR is_wide)
      ORDER BY 3, 4`,
-    [pipeline.name, await currentRequestHash(deps, pipeline), declaredStart(pipeline) ?? null],
+    [
+      pipeline.name,
+      await currentRequestHash(deps, pipeline),
+      declaredStart(pipeline) ?? null,
+      JSON.stringify(maxRequestLengths(pipeline)),
+    ],
   );
   return rows;
 };
@@ -181,7 +194,11 @@ export const newlyOutdated = async (deps: RequestDeps, pipeline: Pipeline): Prom
     return undefined;
   }
 
-  const request = `${await currentRequestHash(deps, pipeline)} ${declaredStart(pipeline)?.toISOString() ?? ''}`;
+  const request = [
+    await currentRequestHash(deps, pipeline),
+    declaredStart(pipeline)?.toISOString() ?? '',
+    ...Object.values(maxRequestLengths(pipeline)),
+  ].join(' ');
   const { rowCount } = await deps.pool.query(
     'UPDATE pipeline_silver SET compared_request = $2 WHERE pipeline = $1 AND compared_request IS DISTINCT FROM $2',
     [pipeline.name, request],

@@ -33,7 +33,11 @@ const make = (name: string, checks: readonly Check[]): Pipeline =>
   definePipeline({
     name,
     about: 'checks',
-    source: { kind: 'http', base: { env: 'X', default: 'http://127.0.0.1:9' }, path: '/rows?{from:date}' },
+    source: {
+      kind: 'http',
+      base: { env: 'X', default: 'http://127.0.0.1:9' },
+      path: '/rows?{from:date}&{to:date}',
+    },
     windows: [{ every: 'day', from: '2024-01-01' }],
     silver: {
       columns: { id: { type: 'int' }, valor: { type: 'decimal(10,2)' } },
@@ -60,21 +64,6 @@ it('quarantines the rows that fail a quarantine check, and loads the others', as
   ]);
 });
 
-it('says that rows were loaded unchecked if a quarantine check names a column that was renamed', async () => {
-  rows = [
-    { id: 1, valor: 10 },
-    { id: 2, valor: -5 },
-  ];
-  const before = make('renomeada', [{ kind: 'range', column: 'valor', min: 0, onFail: 'quarantine' }]);
-  const columns = { id: { type: 'int' }, valor_brl: { type: 'decimal(10,2)', from: 'valor' } } as const;
-  await fixture.run(before);
-
-  const { windows } = await fixture.run({ ...before, silver: { ...before.silver, columns } });
-
-  const notices = windows.flatMap(({ report }) => report.notices ?? []).join();
-  expect(notices).toMatch(/no column "valor" in silver.renomeada.*loaded unchecked/);
-});
-
 it('a rebuild does not count the records that were already in quarantine as new entries', async () => {
   rows = [-5, 5, 50].map((valor, id) => ({ id, valor }));
   const check = { kind: 'range', column: 'valor', min: 0, onFail: 'quarantine' } as const;
@@ -98,16 +87,6 @@ it('applies two quarantine checks of the same name', async () => {
   );
 
   expect(await fixture.rows('silver.gemeas', 'id')).toEqual([{ id: 1 }]);
-});
-
-it("says that rows were loaded unchecked while a quarantine check's table does not exist", async () => {
-  rows = [{ id: 1, valor: 1 }];
-  const check = { kind: 'reference', column: 'id', table: 'silver.futura', to: 'id' } as const;
-  const { windows } = await fixture.run(make('precoce', [{ ...check, onFail: 'quarantine' }]));
-
-  expect(windows).toMatchObject([
-    { state: 'done', report: { notices: [expect.stringContaining('loaded unchecked')] } },
-  ]);
 });
 
 it('commits only the check results and failing rows when a blocking check fails', async () => {
@@ -198,7 +177,7 @@ it('records the inserts, updates and deletes of a full snapshot, and rejects one
   ]);
   expect(await take('2024-01-05T03:00:00Z', [1, 1])).toMatchObject({
     state: 'failed',
-    error: expect.stringMatching(/inteiro has 1 row.*no row was deleted.*set windows\.guard/),
+    error: expect.stringMatching(/inteiro has 1 row.*no row was deleted.*--max-shrink/),
   });
   expect(await take('2024-01-05T04:00:00Z')).toMatchObject({ state: 'failed' });
   expect(await fixture.rows('silver.inteiro', 'id')).toHaveLength(3);

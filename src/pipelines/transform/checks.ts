@@ -31,6 +31,7 @@ const failingFile = ({ session }: CheckDeps): string =>
 /**
  * Runs on the incoming rows the quality checks that quarantine failing rows, and moves those rows out of the
  * merge and into its validation errors (`faults`). Returns undefined if there are no such checks.
+ * @throws PipelineError if one cannot run
  */
 export const quarantineByChecks = async (
   deps: CheckDeps,
@@ -52,6 +53,13 @@ export const quarantineByChecks = async (
         file: failingFile(deps),
       },
     );
+    const unrun = report.results.filter(({ outcome, checkedRows }) => outcome === 'error' && checkedRows > 0);
+    if (unrun.length > 0) {
+      throw new PipelineError(
+        `${pipeline.name}: ${unrun.map(shown).join('; ')}; nothing was committed to silver. Correct the check, or remove it`,
+      );
+    }
+
     if (report.failing.lines > 0) {
       await connection.run(
         `INSERT INTO ${faults} SELECT CAST(json_extract_string(pointer, '$._registro') AS BIGINT), NULL, 'verificacao', "check" || ': ' || reason, 'linha', NULL
@@ -165,15 +173,6 @@ const shown = ({ name, outcome, expected, found }: CheckResult): string =>
 /** Returns a message for each data quality check in the report that failed or could not be run. */
 export const qualityNotices = (report: QualityReport | undefined): string[] =>
   (report?.results ?? []).filter(({ outcome }) => outcome !== 'pass').map(shown);
-
-/** Returns a message for each `quarantine` check that could not run, although there were rows to check. */
-export const uncheckedNotices = ({ name }: Pipeline, report: QualityReport | undefined): string[] =>
-  (report?.results ?? [])
-    .filter(({ outcome, checkedRows }) => outcome === 'error' && checkedRows > 0)
-    .map(
-      (result) =>
-        `${shown(result)}. The rows were loaded unchecked; once the check can run: lastro pipeline run ${name} --rebuild`,
-    );
 
 /**
  * Runs `work` with session views of the tables that the checks reference. Silver's view shows the rows of

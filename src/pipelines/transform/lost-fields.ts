@@ -1,132 +1,110 @@
 /** Finds the declared fields that a source has stopped sending, as happens when an API renames one. */
 import { currentSchema, findTable, scan } from '../../lake/lake.ts';
 import { quoteName } from '../../platform/duckdb/session.ts';
-import type { Db } from '../../platform/postgres/pool.ts';
+import { isFieldLost } from '../../shared/completeness.ts';
 import { sourceFields } from '../definition/column-rules.ts';
 import type { Pipeline } from '../definition/declaration.ts';
-import type { CaptureSet } from '../extract/capture-sets.ts';
+import { PipelineError } from '../errors.ts';
 import { silverTable } from '../schema/silver-tables.ts';
 import type { Lines, SilverDeps } from './2-select/lines.ts';
 import type { MergedSilver } from './3-merge/merge-lines.ts';
 import { countEach, list } from './workspace.ts';
 
-/** A column whose fields the source stopped sending. `fields` are the paths that the column read at that time. */
-export type LostField = { readonly column: string; readonly fields: readonly string[] };
+/** Each column's number of values. The number of rows has the reserved name `_rows`. */
+type Counts = Readonly<Record<string, number>>;
 
-/**
- * Many APIs omit empty fields, so a field may be absent by chance. It counts as lost only if the probability of that is
- * below this threshold.
- */
-const maxChance = 0.05;
-
-export const describeLostField = ({ column, fields }: LostField): string =>
-  `field "${fields[0]}" is missing from the newest records, so their ${column} is null; ` +
-  `if it was renamed, declare from: ['NEW_NAME', ${fields.map((field) => `'${field}'`).join(', ')}]`;
-
-/**
- * Returns the fields that the source had stopped sending as of the latest merge. Skips a column if the user has since
- * changed its `from`, for example to follow a renamed field.
- */
-export const readLostFields = async (db: Db, { name, silver }: Pipeline): Promise<LostField[]> => {
-  const { rows } = await db.query<{ lost: LostField[] }>(
-    `SELECT progress -> 'lostFields' AS lost FROM pipeline_sets
-     WHERE pipeline = $1 AND state = 'merged' AND progress ? 'lostFields' ORDER BY completed_at DESC LIMIT 1`,
-    [name],
-  );
-  return (rows[0]?.lost ?? []).filter(
-    ({ column, fields }) => column in silver.columns && sourceFields(silver, column).join() === fields.join(),
-  );
-};
-
-/**
- * Stores the fields that the source stopped sending. They go on the `pipeline_sets` row of the data being merged, so
- * that rolling back this merge restores the previous list.
- */
-export const storeLostFields = async (
-  db: Db,
-  { setId }: CaptureSet,
-  lost: readonly LostField[],
-): Promise<void> => {
-  await db.query('UPDATE pipeline_sets SET progress = progress || $2::jsonb WHERE set_id = $1', [
-    setId,
-    JSON.stringify({ lostFields: lost }),
-  ]);
-};
-
-/** Counts each column's non-null values. The row count is returned under the reserved name `_rows`. */
-const countValues = (
-  { session }: SilverDeps,
-  rows: string,
-  columns: readonly string[],
-): Promise<Record<string, number>> =>
+const countValues = ({ session }: SilverDeps, rows: string, columns: readonly string[]): Promise<Counts> =>
   countEach(session, rows, {
     ...Object.fromEntries(columns.map((column) => [column, `${quoteName(column)} IS NOT NULL`])),
     _rows: 'true',
   });
 
-/** Returns the share of silver's rows that had a value in each column before the merge. */
-const storedShares = async (
+const countStored = async (
   deps: SilverDeps,
   { name }: Pipeline,
   columns: readonly string[],
-): Promise<Map<string, number>> => {
+): Promise<Counts> => {
   const table = columns.length > 0 && (await findTable(deps.lake, silverTable(name)));
-  if (!table) return new Map();
+  if (!table) return {};
 
   using rows = await scan(deps, table);
-  const stored = columns.filter((column) =>
-    currentSchema(table.metadata).fields.some((field) => field.name === column),
-  );
-  const counts = await countValues(deps, rows.relation, stored);
-  return new Map(stored.map((column) => [column, (counts[column] ?? 0) / (counts['_rows'] || 1)]));
+  const { fields } = currentSchema(table.metadata);
+  const stored = columns.filter((column) => fields.some((field) => field.name === column));
+  return await countValues(deps, rows.relation, stored);
 };
 
+/** So many stored values do not vanish in one night by chance. */
+const manyValues = 20;
+
 /**
- * Returns the fields that the source has stopped sending, or undefined if there is nothing to record. Examines the
- * records that the merge inserted or, if there are none, those that it updated. A field that an earlier merge found
- * lost stays on the list until the examined records have it again.
+ * Returns the columns whose field is absent from every record that the merge would insert or, if there are none,
+ * update, although earlier records make that unlikely.
  */
-export const findLostFields = async (
+const findLostColumns = async (
   deps: SilverDeps,
   pipeline: Pipeline,
-  { fieldAbsences, hasNewFields }: Lines,
+  { fieldAbsences, hasNewFields, count }: Lines,
   merged: MergedSilver,
-): Promise<LostField[] | undefined> => {
-  if (merged.rebuild || merged.counts.added === 0) return undefined;
-
-  const earlier = (await readLostFields(deps.pool, pipeline)).map(({ column }) => column);
+): Promise<string[]> => {
+  const { key, sql, discontinued = [] } = pipeline.silver;
+  // `silver.sql` may compute any column from the absent field.
+  const mostAbsences = sql === undefined ? 0 : Math.max(...fieldAbsences.values());
+  const absencesOf = (column: string): number => fieldAbsences.get(column) ?? mostAbsences;
   const suspects = merged.columns
     .map(({ name }) => name)
-    .filter((name) => fieldAbsences.get(name) || earlier.includes(name));
-  if (suspects.length === 0) return undefined;
+    .filter((name) => absencesOf(name) > 0 && !discontinued.includes(name));
+  if (suspects.length === 0) return [];
 
   const versions = await merged.versions();
-  const [incoming, replaced] = [`(FROM ${versions} WHERE NOT _stored)`, `(FROM ${versions} WHERE _stored)`];
+  const incoming = `(FROM ${versions} WHERE NOT _stored)`;
+  const replaced = `(FROM ${versions} WHERE _stored AND NOT _removed)`;
   const after = await countValues(deps, incoming, suspects);
   const before = await countValues(deps, replaced, suspects);
   const ofNewKeys = await countValues(
     deps,
-    `${incoming} a ANTI JOIN ${replaced} b USING (${list(pipeline.silver.key)})`,
+    `${incoming} a ANTI JOIN ${replaced} b USING (${list(key)})`,
     suspects,
   );
   const { _rows: records = 0, ...newest } = ofNewKeys['_rows'] ? ofNewKeys : after;
 
-  const missing = suspects.filter(
-    (column) => newest[column] === 0 && (fieldAbsences.get(column) ?? 0) >= records,
-  );
-  const shares = await storedShares(
-    deps,
-    pipeline,
-    missing.filter((column) => !earlier.includes(column)),
-  );
-  const isLost = (column: string): boolean => {
-    const share = shares.get(column) ?? 0;
-    // Some fields, such as a payment date, are absent from new records and appear only in updates.
-    const arrivesLater = (after[column] ?? 0) > (before[column] ?? 0);
-    return share > 0 && (hasNewFields || (!arrivesLater && (1 - share) ** records < maxChance));
-  };
+  const missing = suspects.filter((column) => newest[column] === 0 && absencesOf(column) >= records);
+  const { _rows: storedRows = 0, ...stored } = await countStored(deps, pipeline, missing);
 
-  const lost = missing.filter((column) => earlier.includes(column) || isLost(column));
-  if (lost.length === 0 && earlier.length === 0) return undefined;
-  return lost.map((column) => ({ column, fields: sourceFields(pipeline.silver, column) }));
+  return missing.filter((column) => {
+    const filled = stored[column] ?? 0;
+    const vanished = (before[column] ?? 0) - (after[column] ?? 0);
+    // If other records still have the field, a few without it are only the first to leave it empty.
+    const isException = absencesOf(column) < count && records < manyValues && !hasNewFields;
+    if (filled === 0 || isException) return false;
+    if (filled === storedRows) return vanished > 0 || hasNewFields || isFieldLost(filled, records);
+
+    // Some fields, such as a payment date, are absent from new records and appear only in updates.
+    const isUsual = 2 * filled > storedRows && vanished >= 0;
+    return isUsual && (hasNewFields || (vanished >= manyValues && after[column] === 0));
+  });
+};
+
+const renameAdvice = ({ silver }: Pipeline, column: string): string => {
+  const fields = sourceFields(silver, column).map((field) => `'${field}'`);
+  return column in silver.columns
+    ? `declare ${column} with from: ['NEW_NAME', ${fields.join(', ')}]`
+    : "declare its field with from: ['NEW_NAME', 'OLD_NAME']";
+};
+
+/** @throws PipelineError if the merge would store nulls for a field that the source no longer sends */
+export const requireFields = async (
+  deps: SilverDeps,
+  pipeline: Pipeline,
+  lines: Lines,
+  merged: MergedSilver,
+): Promise<void> => {
+  const lost =
+    merged.rebuild || merged.counts.added === 0 ? [] : await findLostColumns(deps, pipeline, lines, merged);
+  if (lost.length === 0) return;
+
+  const renamed = lost.map((column) => renameAdvice(pipeline, column)).join(' and ');
+  const accepted = [...(pipeline.silver.discontinued ?? []), ...lost].map((column) => `'${column}'`);
+  throw new PipelineError(
+    `${pipeline.name}: the newest records have no value for ${lost.join(', ')}, unlike the stored rows; nothing was committed to silver. If the source has renamed the field, ${renamed}. If it no longer sends it, declare silver.discontinued: [${accepted.join(', ')}], which keeps the stored values`,
+  );
 };

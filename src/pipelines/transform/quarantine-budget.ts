@@ -1,7 +1,8 @@
 import { allRows, type DuckSession } from '../../platform/duckdb/session.ts';
+import { maxRejected } from '../../shared/completeness.ts';
 import { maskText } from '../../shared/mask.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
-import type { Pipeline } from '../definition/declaration.ts';
+import type { Pipeline, Silver } from '../definition/declaration.ts';
 import { PipelineError } from '../errors.ts';
 import { recordsPerResponse } from './1-type/read-records.ts';
 import type { SilverDeps } from './2-select/lines.ts';
@@ -19,6 +20,11 @@ const infiniteDateNotices = async ({ connection }: DuckSession, faults: string):
   );
 };
 
+const allowedBy = (budget: Silver['budget'], records: number): number => {
+  if (!budget) return maxRejected(records);
+  return 'rows' in budget ? budget.rows : Math.floor(budget.share * records);
+};
+
 /**
  * Checks the limit on quarantined rows. `sourceNotices` join the error, since a change at the source may be its cause.
  * @throws PipelineError
@@ -30,8 +36,7 @@ export const budgetNotices = async (
   sourceNotices: readonly string[],
 ): Promise<string[]> => {
   if (counts.quarantined === 0) return [];
-  const budget = silver.budget ?? { share: 0.05 };
-  const maxQuarantined = 'rows' in budget ? budget.rows : Math.floor(budget.share * counts.records);
+  const maxQuarantined = allowedBy(silver.budget, counts.records);
   const shown = `${counts.quarantined} of ${plainCount(counts.records, 'row goes', 'rows go')} to quarantine`;
   const advice = await infiniteDateNotices(session, faults);
   if (counts.quarantined <= maxQuarantined)

@@ -28,22 +28,17 @@ import { blockingResults, type QualityReport } from '../quality/run-checks.ts';
 import { isRedefined, type RunReport, readSilverState, type SilverState } from '../runs.ts';
 import { ensureSilver } from '../schema/silver-tables.ts';
 import type { PipelineDeps } from '../types.ts';
-import { readLines, type SilverDeps } from './2-select/lines.ts';
+import { type Lines, readLines, type SilverDeps } from './2-select/lines.ts';
 import { LateVersionError } from './2-select/order/order-lines.ts';
 import { type MergedSilver, type MergeScope, mergeLines } from './3-merge/merge-lines.ts';
 import { commitSilver, type MergeSilverRequest } from './4-commit/commit.ts';
 import { writeQuarantine } from './4-commit/quarantine.ts';
 import { appendChanges, type StagedChanges, stageChanges } from './changes/change-table.ts';
 import { diffSnapshots, guardSnapshot } from './changes/snapshot-diff.ts';
-import {
-  checkSilver,
-  qualityNotices,
-  quarantineByChecks,
-  requireQuality,
-  uncheckedNotices,
-} from './checks.ts';
-import { describeLostField, findLostFields, type LostField } from './lost-fields.ts';
+import { checkSilver, qualityNotices, quarantineByChecks, requireQuality } from './checks.ts';
+import { requireFields } from './lost-fields.ts';
 import { budgetNotices } from './quarantine-budget.ts';
+import { findRejectedUpdates, readRejectedUpdates } from './rejected-updates.ts';
 import { describeWidenedColumns } from './widened-columns.ts';
 import { clearWorkspace } from './workspace.ts';
 
@@ -195,7 +190,8 @@ const merge = async (
   if (
     !rebuild &&
     (await saysNothingNew(deps, waiting, state)) &&
-    !(await lacksPages(deps, pipeline, waiting, state))
+    !(await lacksPages(deps, pipeline, waiting, state)) &&
+    (await readRejectedUpdates(deps.pool, pipeline.name)).length === 0
   ) {
     await commitSilver(deps, request, { waiting, inputHash, seen, report: request.report });
     return { state: 'skipped', report: request.report };
@@ -241,7 +237,7 @@ const merge = async (
       checks,
       screening,
       deletions: merged.deletions,
-      lostFields: proposal.lostFields,
+      rejectedUpdates: await findRejectedUpdates(tools, pipeline, proposal, quarantine.entries),
     });
     return { state: 'done', report };
   });
@@ -250,7 +246,7 @@ const merge = async (
 /** The merged, uncommitted silver, with the results of the row-level and table-level checks. */
 export type Proposal = {
   readonly merged: MergedSilver;
-  readonly lostFields: readonly LostField[] | undefined;
+  readonly lines: Lines;
   /** Why some rows of silver stay behind the source. */
   readonly incomplete: readonly string[];
   readonly checks: readonly QualityReport[];
@@ -276,25 +272,24 @@ export const withProposal = async <T>(
     const ofRows = await quarantineByChecks(deps, pipeline, lines);
     await using merged = await asPipelineError(pipeline, () => mergeLines(deps, pipeline, lines, scope));
 
+    await requireFields(deps, pipeline, lines, merged);
+
     const latest = scope.sets.at(-1);
     const [partial, notice] = [latest && whyIncomplete(latest), latest?.progress.notice];
     const incomplete = await describeWidenedColumns(deps, pipeline, scope.sets, merged);
     const budget = await budgetNotices(deps, pipeline, merged, [...(notice ? [notice] : []), ...incomplete]);
     const ofTables = await checkSilver(deps, pipeline, merged);
     const kept = partial ? [`the list may be incomplete, so it removes no rows: ${partial}`] : [];
-    const lostFields = await findLostFields(deps, pipeline, lines, merged);
     return await work({
-      lostFields,
+      lines,
       incomplete,
       merged,
       screening: lines.screening,
       notices: [
         ...lines.notices,
-        ...(lostFields ?? []).map(describeLostField),
         ...(notice ? [notice] : []),
         ...kept,
         ...budget,
-        ...uncheckedNotices(pipeline, ofRows),
         ...qualityNotices(ofTables),
       ],
       checks: [ofRows, ofTables].filter((report) => report !== undefined),

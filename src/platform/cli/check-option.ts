@@ -1,5 +1,2 @@
 /** The `--check` flag of the commands that end with `concludeRun`. */
-export const checkOption = [
-  '--check',
-  'also exit with 1 for an incomplete run, or a critical check or alert',
-] as const;
+export const checkOption = ['--check', 'also exit with 1 for a critical check or alert'] as const;

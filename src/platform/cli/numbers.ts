@@ -29,3 +29,6 @@ export const positiveOption = (text: string): number => {
   if (number > 0 && number < Number.POSITIVE_INFINITY) return number;
   throw new InvalidArgumentError('expected a number greater than 0.');
 };
+
+/** Parses a whole percentage, with or without its sign. */
+export const percentOption = (text: string): number => integerOption(0, 100)(text.replace(/%$/, ''));

@@ -5,11 +5,10 @@ export type ProgressStream = Pick<CliContext['stderr'], 'isTTY'> & {
 };
 
 const terminalEveryMs = 100;
-const logEveryMs = 5_000;
+const logEveryMs = 60_000;
 
 /**
- * Reports progress. On a terminal it updates one line in place; otherwise it writes a line every five
- * seconds.
+ * Reports progress. On a terminal it updates one line in place; otherwise it writes a line every minute.
  */
 export const openProgressLine = (stream: ProgressStream, now: () => number = () => performance.now()) => {
   const isTerminal = stream.isTTY === true;

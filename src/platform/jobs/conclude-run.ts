@@ -3,7 +3,7 @@
  *
  *   outcome      exit code               incident
  *   done         0                       resolved
- *   incomplete   0, or 1 with --check    unchanged
+ *   incomplete   1                       unchanged
  *   busy         1                       unchanged
  *   failed       that of the error       opened, unless cancelled or run at a terminal
  *
@@ -140,7 +140,7 @@ const tellWorker = async (
 /**
  * Does a command's work, and then stores, prints and reports its outcome.
  * @throws the work's failure, after printing it
- * @throws ExpectedError with `--check`, if a run is incomplete or has a critical check or alert
+ * @throws ExpectedError with `--check`, if a run has a critical check or alert
  */
 export const concludeRun = async (
   context: CliContext,
@@ -176,6 +176,6 @@ export const concludeRun = async (
   if (error !== undefined) throw error;
 
   const problems = results.flatMap(({ critical = [] }) => critical);
-  if (undone.length > 0) problems.push('the run is incomplete');
   if (flags.check && problems.length > 0) throw new ExpectedError(`--check: ${problems.join('; ')}`, 1);
+  if (undone.length > 0) context.setExitCode(1);
 };

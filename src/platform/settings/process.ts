@@ -36,7 +36,8 @@ export const processTopic = {
       schema: z.string().optional(),
     },
     LASTRO_LOG_LEVEL: {
-      about: 'Minimum level of the JSON logs on standard error.',
+      about:
+        'Minimum level of the JSON logs on standard error. For `worker --once` without `--json`, the default is `warn`.',
       schema: z.enum(['trace', 'debug', 'info', 'warn', 'error', 'fatal']).default('info'),
     },
     WORKER_ROLE: {

@@ -45,7 +45,15 @@ it('a table without a key leaves out the same row however it arrives, and announ
   const respelt = `1,${dotted(zilda)},Zilda,10.00`;
   expect(await site.load('t.a', [header, others, others, respelt, rejected])).toContain(`t.a: ${leftOut}`);
   const sql = `SELECT 1 AS id, '${zilda}' AS cpf, 'Zilda' AS nome, 10 AS saldo`;
-  const fromDatabase = await site.attempt('load', site.snapshots.url(), '--query', sql, '--table', 't.a');
+  const fromDatabase = await site.attempt(
+    'load',
+    site.snapshots.url(),
+    '--query',
+    sql,
+    '--table',
+    't.a',
+    '--append',
+  );
   expect(fromDatabase).toMatchObject({ exitCode: 0, stdout: expect.stringContaining(leftOut) });
   expect(await names('t.a')).toEqual(['Regina']);
   expect(await site.lines('FROM t.a_quarantine')).toEqual([]);

@@ -28,11 +28,21 @@ export const definitionsChore: Chore<DefinitionWorkDeps> = {
   open: (deps) => () => asWorker(deps, recordDefinitions),
 };
 
-/** Returns a notice for each table that no definition builds. */
-export const removalNotices = async (deps: DefinitionWorkDeps): Promise<string[]> => {
+/** Returns a notice for each table that no definition builds. One of `known` has it only while something reads it. */
+export const removalNotices = async (
+  deps: DefinitionWorkDeps,
+  known: readonly string[] = [],
+): Promise<string[]> => {
   // The chore has just recorded them, so most passes need not look again.
   if ((await recordedRemovals(deps.db)).length === 0) {
     return [];
   }
-  return (await describeRemovals(deps.db, await asWorker(deps, removedTables))).map(removalNotice);
+
+  const removals = await describeRemovals(deps.db, await asWorker(deps, removedTables));
+  return removals
+    .filter(
+      ({ table, downstream, publications }) =>
+        !known.includes(table) || downstream.length + publications.length > 0,
+    )
+    .map(removalNotice);
 };

@@ -4,6 +4,7 @@ import { register as load } from '../../../src/load/cli.ts';
 import type { RegisterCommands } from '../../../src/platform/cli/context.ts';
 import { openDuckDb, quoteText } from '../../../src/platform/duckdb/session.ts';
 import { register as publish } from '../../../src/publish/cli.ts';
+import { asDelivery } from '../../files/delivery.ts';
 import { openBiDatabase } from '../servers/bi-database.ts';
 import { runCommand } from './command-line.ts';
 import { openDesk } from './desk.ts';
@@ -41,7 +42,7 @@ export const openPublishing = async (schemas: readonly string[]) => {
       await using session = await openDuckDb();
       const file = join(session.folder, 'rows.parquet');
       await session.connection.run(`COPY (${select}) TO ${quoteText(file)}`);
-      await run(load, 'load', file, '--table', table, '--readers', 'lake', ...flags);
+      await run(load, 'load', file, '--table', table, '--readers', 'lake', ...asDelivery(flags));
     },
     close: async (): Promise<void> => {
       await bi.close();

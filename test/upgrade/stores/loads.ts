@@ -27,10 +27,10 @@ export const loads: Store = {
     assert.match(await text(...words('quarantine list --table banco.saldos --json')), /saldos-1\.csv/);
   },
 
-  // Only the stored table says that this date has its day first.
+  // Only the stored table says that this date has its day first, and only its recorded load that it has a key.
   write: async ({ site, text, rows }) => {
     put(site, 'inputs/saldos-2.csv', `${header}\n0002;02/01/2026;450,25\n0004;02/01/2026;7,00\n`);
-    await text(...loadFile('saldos-2.csv'));
+    await text(...words('load inputs/saldos-2.csv --table banco.saldos'));
 
     assert.deepEqual(await rows('SELECT agencia, data, saldo FROM banco.saldos ORDER BY 1'), [
       '0001,2025-12-30,1200.50',

@@ -177,9 +177,10 @@ it.each(['app.events', 'silver.rates', 'app.rows', 'bronze.clicks'])(
 
     await expect(dismiss()).rejects.toThrow('--note');
     await expect(dismiss('--note', 'x', '--id', 'q_0')).rejects.toThrow('no open entry');
+    await expect(dismiss('--note', 'x')).rejects.toThrow('or pass --all');
     expect(await dismiss('--note', 'x', '--dry-run')).toMatchObject({ entries: 1 });
     expect(await dismiss('--note', 'test data', '--id', id)).toMatchObject({ entries: 1 });
-    expect(await dismiss('--note', 'again')).toMatchObject({ entries: 0 });
+    expect(await dismiss('--note', 'again', '--all')).toMatchObject({ entries: 0 });
 
     expect(await json('summary', '--table', table)).toEqual([]);
     expect(await json('list', '--table', table, '--dismissed')).toMatchObject([{ id, note: 'test data' }]);

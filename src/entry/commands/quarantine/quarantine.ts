@@ -38,6 +38,7 @@ type ReplayOptions = EntryFilter & {
 type DismissOptions = EntryFilter & {
   table: string;
   note?: string;
+  all?: boolean;
   undo?: boolean;
   dryRun?: boolean;
   json?: boolean;
@@ -108,6 +109,7 @@ export const register: RegisterCommands = (program, context) => {
   filtering(effect(quarantine.command('dismiss'), 'writes').requiredOption(tableFlag, 'target table'))
     .description('set aside entries that will never be valid, so that they are no longer counted or replayed')
     .option('--id <id>', 'dismiss only this entry')
+    .option('--all', 'dismiss every open entry of the table')
     .option('--note <text>', 'why the entries are dismissed; required, except with --undo')
     .addOption(new Option('--undo', 'return dismissed entries to the quarantine').conflicts('note'))
     .option('--dry-run', 'only count the selected entries')
@@ -197,14 +199,20 @@ const dismiss = async (context: CliContext, options: DismissOptions): Promise<vo
   const note = options.note?.trim() ?? '';
   if (!undo && note === '') throw new ExpectedError('say why the entries are dismissed, with --note TEXT');
 
+  const isFiltered = [options.id, options.reason, options.key, options.run].some(
+    (value) => value !== undefined,
+  );
+  if (!isFiltered && !options.all && !undo && !dryRun) {
+    throw new ExpectedError(
+      'say which entries to dismiss, with --id, --reason, --key or --run, or pass --all',
+    );
+  }
+
   await using quarantines = await open(context);
   const [found] = await find(quarantines, { table });
   if (found) checkRunFilter(found, options);
 
   const ids = found ? await quarantines.ids(found, { ...options, dismissed: undo }) : [];
-  const isFiltered = [options.id, options.reason, options.key, options.run].some(
-    (value) => value !== undefined,
-  );
   if (isFiltered && ids.length === 0) {
     throw new ExpectedError(
       `no ${undo ? 'dismissed' : 'open'} entry of ${table} matches; see lastro quarantine list --table ${table}${undo ? ' --dismissed' : ''}`,

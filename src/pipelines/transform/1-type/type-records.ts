@@ -98,7 +98,10 @@ export const typeRecords = async (
     ),
     hasNewFields: extras.some(({ field }) => field !== undefined && !known.has(field)),
     hasDistinctKeys: copies.length === captures.length && keysAscend(summaries),
-    notices: [...noticesOf(declared, known, summaries), ...(table ? addedNotices(reported, known) : [])],
+    notices: [
+      ...noticesOf(declared, { known, table }, summaries),
+      ...(table ? addedNotices(reported, known) : []),
+    ],
     captures: staged,
     typed: await view(session, 'typed', typedSql(staged, columns, batches), prefix),
     faults: await loadFaults(session, prefix, batches),
@@ -306,7 +309,7 @@ const addedNotices = (fields: readonly TypedField[], known: ReadonlyMap<string, 
  */
 const noticesOf = (
   pipeline: Pipeline,
-  known: ReadonlyMap<string, string>,
+  { known, table }: Pick<BatchTarget, 'known' | 'table'>,
   summaries: readonly BatchSummary[],
 ): string[] => {
   const gone = summaries.some(({ counts }) => counts.rows + counts.others > 0)
@@ -322,7 +325,7 @@ const noticesOf = (
   const fields = new Set(summaries.flatMap(({ extras }) => extras.flatMap(({ field }) => field ?? [])));
   const tooMany = summaries.reduce((max, summary) => Math.max(max, summary.tooMany), 0);
   return [
-    ...gone.map((column) => `no record has the field of column ${column}`),
+    ...(table ? [] : gone).map((column) => `no record has the field of column ${column}`),
     ...[...fields]
       .filter((field) => !known.has(field))
       .sort()

@@ -14,6 +14,7 @@ import { resultColumns } from '../result-columns.ts';
 import { rowHashSql } from '../row-hash.ts';
 import { fill, list, quarantineLines, type Relation, type Tables, view } from '../workspace.ts';
 import { stageEmptied } from './absences.ts';
+import { withDiscontinued } from './discontinued.ts';
 import { readRemovals } from './removals.ts';
 
 export type SilverDeps = TypingDeps & BodyDeps & { readonly signal?: AbortSignal | undefined };
@@ -49,7 +50,11 @@ export const storedColumns = async ({ lake }: SilverDeps, { name, silver }: Pipe
 export const readLines = async (
   deps: SilverDeps,
   pipeline: Pipeline,
-  { sets, reshape = false }: { sets: readonly CaptureSet[]; reshape?: boolean | undefined },
+  {
+    sets,
+    rebuild,
+    reshape = false,
+  }: { sets: readonly CaptureSet[]; rebuild?: boolean; reshape?: boolean | undefined },
 ): Promise<Lines> => {
   const { session } = deps;
   // Skip responses without records: their body may not be data, such as the text of a 404 that means "no
@@ -60,7 +65,8 @@ export const readLines = async (
   const { table, stored, known } = await storedColumns(deps, pipeline);
   const typed = await typeRecords(deps, pipeline, captures, { known, table });
   requireIgnored(pipeline, typed);
-  const incoming = await selectRows(session, pipeline, typed);
+  const arrived = await selectRows(session, pipeline, typed);
+  const incoming = await withDiscontinued(deps, pipeline, arrived, rebuild ? null : table);
   const given = incoming.columns;
   const { select, screening, suppressed } = await withoutErased(deps, pipeline, incoming);
   // Keep the columns that schema evolution added earlier, even if these responses lack them: stored rows have
@@ -84,7 +90,7 @@ export const readLines = async (
         `field ${JSON.stringify(field)} is no longer declared; list it in silver.ignore to leave it out`,
     );
   // The typed Parquet files can be reused as silver's data files only if their rows are unchanged.
-  const areRowsUnchanged = sql === undefined && !suppressed;
+  const areRowsUnchanged = sql === undefined && !suppressed && incoming === arrived;
   const found = {
     ...typed,
     notices: [...typed.notices, ...undeclared, ...screening.notices()],

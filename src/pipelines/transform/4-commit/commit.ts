@@ -16,7 +16,7 @@ import { historyTable, quarantineTable, silverTable } from '../../schema/silver-
 import type { LazySession } from '../../session.ts';
 import type { PipelineDeps } from '../../types.ts';
 import { type DeletionIndex, indexDeletions } from '../2-select/order/deletions.ts';
-import { type LostField, storeLostFields } from '../lost-fields.ts';
+import { type RejectedUpdate, storeRejectedUpdates } from '../rejected-updates.ts';
 import { recordReplays, type WrittenQuarantine } from './quarantine.ts';
 
 export type MergeSilverRequest = {
@@ -47,7 +47,7 @@ export type StagedMerge = {
   readonly quarantine: WrittenQuarantine;
   readonly checks: readonly QualityReport[];
   readonly screening: Screening;
-  readonly lostFields: readonly LostField[] | undefined;
+  readonly rejectedUpdates: readonly RejectedUpdate[] | undefined;
   readonly deletions: DeletionIndex | undefined;
 };
 
@@ -71,10 +71,9 @@ export const commitSilver = (
       await recordOutcomes(tx, pipeline, merge.checks);
       await recordReplays(tx, { pipeline: name, runId: run.runId, ...merge.quarantine });
     }
-    const latest = waiting.at(-1);
-    if (latest && merge?.lostFields) await storeLostFields(tx, latest, merge.lostFields);
     await writeSilverState(tx, name, seen);
     await mergeSets(tx, waiting, run.runId);
+    if (merge?.rejectedUpdates) await storeRejectedUpdates(tx, name, merge.rejectedUpdates);
     for (const set of waiting.filter(({ progress }) => !progress.removes)) {
       await closeWindow(tx, name, run, set, { ...report, inputHash });
       await letIn(tx, { ...set, pipeline: name });

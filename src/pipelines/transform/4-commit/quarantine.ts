@@ -31,6 +31,8 @@ export type WrittenQuarantine = {
    */
   readonly replayed: readonly string[];
   readonly faulty: readonly string[];
+  /** The relation with an entry for each fault of each response. Absent if there are none. */
+  readonly entries?: string;
 };
 
 const idSql = `'q_' || left(sha256(concat_ws('|', l.registro, coalesce(v.field, ''), v.reason)), 24)`;
@@ -47,17 +49,18 @@ export const writeQuarantine = async (
   { sets, codeHash }: { sets: readonly CaptureSet[]; codeHash: string },
 ): Promise<WrittenQuarantine> => {
   const { connection } = deps.session;
-  const [any] = await allRows(connection, `SELECT 1 AS hit FROM ${faults} LIMIT 1`);
-  if (!any && !rebuild) return { add: [], replayed: [], faulty: [] };
+  const [hit] = await allRows(connection, `SELECT 1 AS hit FROM ${faults} LIMIT 1`);
+  if (!hit && !rebuild) return { add: [], replayed: [], faulty: [] };
   const located = `(SELECT *, (_registro % ${recordsPerResponse})::INTEGER AS posicao FROM ${faults}
     JOIN ${captures} ON response = _registro // ${recordsPerResponse})`;
   await stageRecords(deps, pipeline, located, sets);
   await connection.run(
-    `CREATE OR REPLACE TABLE quarantined AS
+    `CREATE OR REPLACE TABLE all_quarantined AS
      SELECT ${idSql} AS id, l.captura_id, l.posicao, v.scope AS alcance, v.field AS coluna, v.reason AS motivo, v.detail AS detalhe,
        l.registro, v._seen_at AS visto_em, ${quoteText(codeHash)} AS modelo
-     FROM ${located} v JOIN raw_records l USING (captura_id, posicao)
-     QUALIFY row_number() OVER (PARTITION BY id ORDER BY v._seen_at, l.captura_id, l.posicao) = 1`,
+     FROM ${located} v JOIN raw_records l USING (captura_id, posicao);
+     CREATE OR REPLACE VIEW quarantined AS FROM all_quarantined
+     QUALIFY row_number() OVER (PARTITION BY id ORDER BY visto_em, captura_id, posicao) = 1`,
   );
   return withQuarantine(deps, pipeline, async (relation) => {
     const known = relation === undefined ? 'SELECT NULL AS id WHERE false' : `SELECT id FROM ${relation}`;
@@ -65,7 +68,8 @@ export const writeQuarantine = async (
     const ids = async (sql: string): Promise<string[]> =>
       (await allRows(connection, sql)).map(({ id }) => String(id));
     const replayed = rebuild ? await ids(`${known} EXCEPT SELECT id FROM quarantined`) : [];
-    return { add, replayed, faulty: await ids('SELECT id FROM quarantined') };
+    const faulty = await ids('SELECT id FROM quarantined');
+    return { add, replayed, faulty, ...(hit && { entries: 'all_quarantined' }) };
   });
 };
 

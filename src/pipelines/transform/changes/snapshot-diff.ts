@@ -1,6 +1,7 @@
 import { countRepeatedKeys } from '../../../lake/lake.ts';
 import { type DuckSession, quoteName, quoteText } from '../../../platform/duckdb/session.ts';
 import type { Db } from '../../../platform/postgres/pool.ts';
+import { maxShrinkPercent } from '../../../shared/completeness.ts';
 import { sumOf } from '../../../shared/sum.ts';
 import { plainCount } from '../../../shared/wording/counted.ts';
 import type { FullSnapshot, Pipeline, Slice } from '../../definition/declaration.ts';
@@ -25,15 +26,14 @@ export type Snapshots = {
  */
 export const guardSnapshot = (
   { before, after, erased = 0 }: { before: number; after: number; erased?: number },
-  { minShare = 0.5, minRows = 1 }: FullSnapshot['guard'] = {},
+  { minShare = 1 - maxShrinkPercent / 100, minRows = 1 }: FullSnapshot['guard'] = {},
   what = 'the snapshot',
 ): void => {
   const requiredRows = Math.max(minRows - erased, Math.ceil(before * minShare));
   if (after < requiredRows)
     throw new PipelineError(
       `${what} has ${plainCount(after, 'row')}, expected at least ${requiredRows} (the previous one had ` +
-        `${before}); no row was deleted. If this is correct, lower the guard for one run: ` +
-        "set windows.guard to { minShare: 0, minRows: 0 } in the pipeline's definition",
+        `${before}); no row was deleted. If this is correct, run the pipeline once with --max-shrink 100%`,
     );
 };
 

@@ -81,7 +81,7 @@ export const storeFailure = (db: Db, jobId: string, error: unknown, message: str
   return storeOutcome(db, jobId, { outcome, error: message });
 };
 
-/** Reads and deletes a job's outcome. A command that exited with an error has failed, unless it was busy. */
+/** Reads and deletes a job's outcome. A command that exited with an error has failed, unless it was busy or incomplete. */
 export const takeOutcome = async (
   db: Db,
   { kind, origin, afterSeq }: Attempt,
@@ -95,7 +95,10 @@ export const takeOutcome = async (
   );
   const stored: JobOutcome = { runId: rows[0]?.runId ?? null, outcome: 'done', ...rows[0]?.outcome };
 
-  return exitCode === 0 || stored.outcome === 'busy' ? stored : { ...stored, outcome: 'failed' };
+  const isIncomplete = exitCode === 1 && stored.outcome === 'incomplete' && stored.error === undefined;
+  return exitCode === 0 || isIncomplete || stored.outcome === 'busy'
+    ? stored
+    : { ...stored, outcome: 'failed' };
 };
 
 const insertRun = async (db: Db, attempt: Attempt, error: string | null): Promise<void> => {

@@ -1,13 +1,14 @@
 // Looks at the end of a text file for signs that it was cut off.
 
-import { type InspectOptions, valueReader } from '../files/files.ts';
-import { allRows, quoteText } from '../platform/duckdb/session.ts';
-import { openDecoder } from '../platform/io/encoding.ts';
-import { chunksOf, type Source, tailOf } from '../platform/io/source.ts';
-import { keepsValue } from './inputs/conversions.ts';
-import type { Work } from './work.ts';
-import { type LastReject, lastReject } from './writing/quarantine.ts';
-import type { Part } from './writing/relations.ts';
+import { type InspectOptions, valueReader } from '../../files/files.ts';
+import { allRows, quoteText } from '../../platform/duckdb/session.ts';
+import { openDecoder } from '../../platform/io/encoding.ts';
+import { chunksOf, type Source, tailOf } from '../../platform/io/source.ts';
+import { keepsValue } from '../inputs/conversions.ts';
+import { hasLines } from '../inputs/input.ts';
+import type { Work } from '../work.ts';
+import { type LastReject, lastReject } from '../writing/quarantine.ts';
+import type { Part } from '../writing/relations.ts';
 
 /** A file's last row, which was rejected and has no line ending. */
 export type UnendedRow = { readonly reason: string; readonly mayBeCut: boolean };
@@ -64,9 +65,9 @@ const mayBeCut = async (work: Work, part: Part, row: LastReject): Promise<boolea
 /** @param part a file with rejected rows */
 export const findUnendedRow = async (work: Work, part: Part): Promise<UnendedRow | undefined> => {
   const { file } = part.input;
-  const hasLines = 'format' in file && (file.format.takesLayout || part.assumptions?.format === 'ndjson');
   // In UTF-16, a zero byte may follow the line ending.
-  if (!hasLines || /[\r\n]\0?$/.test((await tailOf(file, 2)).toString('latin1'))) return undefined;
+  if (!hasLines(part.input) || /[\r\n]\0?$/.test((await tailOf(file, 2)).toString('latin1')))
+    return undefined;
 
   const row = await lastReject(work.session, part);
   if (row.endLine < (await countLines(work, file, file.reader))) return undefined;

@@ -1,0 +1,23 @@
+import { totalText } from '../../files/files.ts';
+import { ExpectedError } from '../../platform/errors.ts';
+import type { LoadRequest } from '../request.ts';
+import type { FileSummary } from '../summary.ts';
+
+const advice = 'Get the file again if rows are missing, or pass --ignore-totals if the rows are right';
+
+/**
+ * Fails the load if a file's totals line disagrees with its rows in a way that suggests that rows are missing
+ * or would count twice. Quarantined rows explain a difference, since their amounts may be unreadable.
+ * @throws ExpectedError
+ */
+export const checkTotals = ({ ignoreTotals }: LoadRequest, files: readonly FileSummary[]): void => {
+  for (const { name, assumptions, quarantined } of files) {
+    const check = assumptions?.totals?.find(({ isUnexplained }) => isUnexplained);
+    const disagreement = check ? totalText(check) : assumptions?.disagreement;
+    if (!disagreement || ignoreTotals || quarantined > 0) continue;
+
+    const problem = `${name}: ${disagreement}, so nothing was loaded. ${advice}${check ? ', or pass --keep-totals if the line is data' : ''}`;
+    const notes = (assumptions?.notes ?? []).filter((note) => note !== disagreement);
+    throw new ExpectedError([problem, ...notes].join('\n  '), 1);
+  }
+};

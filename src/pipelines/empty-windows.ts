@@ -1,0 +1,85 @@
+/** A source may answer with nothing while it is late or broken. Such a window is requested again on the next three nights. */
+import type { Window } from '../platform/ledger/ledger.ts';
+import type { Db } from '../platform/postgres/pool.ts';
+import type { Pipeline } from './definition/declaration.ts';
+import {
+  type CadenceName,
+  cutRange,
+  dayMs,
+  hourMs,
+  lookbackOf,
+  rangedCadence,
+  stepsOf,
+} from './definition/windows.ts';
+
+const maxRepeats = 3;
+/** The nights need not be consecutive, so a window is repeated for this long. */
+const repeatDays = 7;
+const comparedWeeks = 4;
+/** An hour's window is repeated once a day, not with every hourly run. */
+const hourlyPauseMs = 20 * hourMs;
+
+type Answer = Window & { readonly setId: string; readonly at: Date; readonly hasRecords: boolean };
+
+const answersSince = async (
+  db: Db,
+  pipeline: string,
+  cadence: CadenceName,
+  since: Date,
+): Promise<Answer[]> => {
+  const { rows } = await db.query<Answer>(
+    `SELECT set_id AS "setId", range_from AS "from", range_to AS "to", completed_at AS at, coalesce(max(records), 0) > 0 AS "hasRecords"
+     FROM pipeline_sets s JOIN pipeline_captures USING (set_id)
+     WHERE s.pipeline = $1 AND s.source = $2 AND state = 'merged' AND window_to > $3 AND refused IS NULL AND NOT progress ? 'removes'
+     GROUP BY 1, 2, 3, 4`,
+    [pipeline, cadence, since],
+  );
+  return rows;
+};
+
+const answersAt = (answers: readonly Answer[], ms: number): Answer[] =>
+  answers.filter(({ from, to }) => from.getTime() <= ms && ms < to.getTime());
+
+/** Whether most of the same times in the earlier weeks had records or, in a pipeline's first week, most earlier days. */
+const usuallyHasRecords = (answers: readonly Answer[], ms: number): boolean => {
+  const earlier = (count: number, days: number): Answer[][] =>
+    Array.from({ length: count }, (_, at) => answersAt(answers, ms - (at + 1) * days * dayMs)).filter(
+      (found) => found.length > 0,
+    );
+
+  const weeks = earlier(comparedWeeks, 7);
+  const compared = weeks.length > 0 ? weeks : earlier(6, 1);
+  const filled = compared.filter((found) => found.some(({ hasRecords }) => hasRecords));
+  return filled.length > 0 && 2 * filled.length >= compared.length;
+};
+
+/** Returns the unusually empty windows to request again, along with the new one that begins at `next`. */
+export const emptyWindows = async (
+  db: Db,
+  pipeline: Pipeline,
+  name: CadenceName,
+  { next, now }: { readonly next: Date; readonly now: Date },
+): Promise<Window[]> => {
+  const cadence = rangedCadence(pipeline, name);
+  if (!cadence || cadence.every === 'minute') return [];
+
+  const steps = stepsOf(pipeline, cadence);
+  const from = steps.floor(new Date(next.getTime() - repeatDays * dayMs));
+  const answers = await answersSince(
+    db,
+    pipeline.name,
+    name,
+    new Date(from.getTime() - comparedWeeks * 7 * dayMs),
+  );
+
+  return cutRange({ from, to: lookbackOf(pipeline, name, next).from }, steps, 1).filter((window) => {
+    const middle = (window.from.getTime() + window.to.getTime()) / 2;
+    const own = answersAt(answers, middle);
+    const requests = new Set(own.map(({ setId }) => setId)).size;
+    if (requests === 0 || requests > maxRepeats || own.some(({ hasRecords }) => hasRecords)) return false;
+
+    const isResting =
+      cadence.every === 'hour' && own.some(({ at }) => now.getTime() - at.getTime() < hourlyPauseMs);
+    return !isResting && usuallyHasRecords(answers, middle);
+  });
+};
