@@ -2053,6 +2053,15 @@ CREATE TABLE suppressions (
 CREATE INDEX suppressions_by_person ON suppressions USING gin (person_ids);
 CREATE TRIGGER journal AFTER INSERT OR UPDATE ON suppressions FOR EACH ROW EXECUTE FUNCTION journal_row('privacy.suppression');
 
+-- src/lake: The masks and declared personal columns of each lake table, which outlive a drop or a restore.
+CREATE TABLE table_protections (
+  table_name text NOT NULL,
+  properties jsonb NOT NULL,
+  changed_at timestamp with time zone NOT NULL DEFAULT clock_timestamp(),
+  PRIMARY KEY (table_name)
+);
+CREATE TRIGGER journal AFTER INSERT OR UPDATE ON table_protections FOR EACH ROW EXECUTE FUNCTION journal_row('lake.protection');
+
 -- src/tables: The retention periods of lake tables.
 CREATE TABLE table_retention (
   table_name text NOT NULL,

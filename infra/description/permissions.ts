@@ -11,7 +11,7 @@ export const arnKinds = {
   config_objects: 'The objects below its prefix.',
   config_keys: 'Its KMS key.',
   orders: 'The DynamoDB table of LASTRO_ORDERS_TABLE.',
-  current_orders: 'The same table, if REPORT_CURRENT_ORDERS is dynamodb.',
+  current_orders: 'The same table, unless REPORT_CURRENT_ORDERS is off.',
   glue: 'The common start of Glue ARNs: arn:PARTITION:glue:REGION:ACCOUNT.',
   workgroup: 'The Athena workgroup.',
   queue: 'The SQS queue of MESSAGES_SQS_URL.',
@@ -172,7 +172,7 @@ const apiCalls = [
   'UpdateIPSetCommand',
 ];
 
-/** With REPORT_CURRENT_ORDERS, the API also reads DynamoDB, to list a customer's orders and to answer data subjects. */
+/** Unless REPORT_CURRENT_ORDERS is off, the API also reads DynamoDB, to list a customer's orders and to answer data subjects. */
 const apiOrderReads: Needs = {
   CurrentOrders: ['BatchGetItem', 'DescribeTable', 'GetItem', 'Query', 'Scan'].map(
     (name) => `dynamodb:${name}`,

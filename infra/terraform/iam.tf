@@ -9,7 +9,7 @@ locals {
     sources           = concat(module.sources[*].arn, [for name in var.source_buckets.names : "arn:${local.partition}:s3:::${name}"])
     source_keys       = var.source_buckets.key_arns
     orders            = [local.orders_table_arn]
-    current_orders    = lookup(var.settings, "REPORT_CURRENT_ORDERS", "") == "dynamodb" ? [local.orders_table_arn] : []
+    current_orders    = lookup(var.settings, "REPORT_CURRENT_ORDERS", "") != "off" ? [local.orders_table_arn] : []
     glue              = ["arn:${local.partition}:glue:${local.region}:${local.account}"]
     workgroup         = aws_athena_workgroup.this[*].arn
     queue             = [aws_sqs_queue.results.arn]

@@ -41,6 +41,7 @@ lake:
   lake_addresses: The addresses that the object store has had.
   lake_unreferenced_files: Unused files that are kept until the recovery window has passed.
   lake_views: SQL views over lake tables.
+  table_protections: The masks and declared personal columns of each lake table, which outlive a drop or a restore.
   quarantine_dismissals: Quarantine entries that a person has set aside.
   sql_model_files: Which data files of its sources can feed which partitions of a SQL model.
   sql_model_stale: The groups of rows that each SQL model must recompute.

@@ -15,7 +15,7 @@ export { parseAge } from './eligibility.ts';
 export { isClient } from './erasure/client-id.ts';
 export { copyPurger } from './erasure/copies.ts';
 export { hasRemainingData, otherCopiesText } from './erasure/outcome.ts';
-export { changeArea, unprotectedText } from './erasure/retention.ts';
+export { changeArea } from './erasure/retention.ts';
 export {
   type IdKind,
   type IdKinds,

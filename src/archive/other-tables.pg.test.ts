@@ -1,8 +1,9 @@
 // @module-tag slow
+
 import { expect, it } from 'vitest';
 import { eachTestArchive } from '../../test/archive/each-test-archive.ts';
 import { type MemoryOrders, memoryOrders } from '../../test/archive/memory-orders.ts';
-import { order, type TestArchive } from '../../test/archive/test-archive.ts';
+import { endRetention, order, type TestArchive } from '../../test/archive/test-archive.ts';
 import type { TestDatabase } from '../../test/services/servers/postgres.ts';
 import { parseAge } from './eligibility.ts';
 import { erase } from './erasure/erase.ts';
@@ -34,6 +35,7 @@ it("erases a person's order from an archive Parquet file that also holds an orde
   table.set(order('dela', { cliente_requisitante_id: { S: 'maria' } }));
   table.set(without(order('sem'), 'participantes'));
   await archive.run();
+  await endRetention(database.pool, 'CRD01');
   const { pool, lake, journal, stagingFolder, clock } = archive.deps;
   const erased = await erase(
     { pool, lake, journal, stagingFolder, clock, table: 'ordens', liveOrders: async () => [] },

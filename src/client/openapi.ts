@@ -4701,6 +4701,9 @@ export type SubjectReport = {
   unreadable?: unknown[];
   sharedCodes?: unknown[];
   possibleRows?: unknown[];
+  codeRows?: unknown[];
+  toDo: { place: string; text: string }[];
+  toCheck: { place: string; text: string }[];
   recipients: unknown[];
   reads: unknown[];
   notes: string[];
@@ -4751,6 +4754,8 @@ export type SubjectRequestPage = {
     reference: string;
     erasedAt: string;
     isComplete: boolean;
+    needsAction: boolean;
+    toDo: { place: string; text: string }[];
     erased: Record<string, number>;
     grounds: string[];
     remaining: string[];

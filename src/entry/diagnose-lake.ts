@@ -3,13 +3,16 @@ import type { Finding } from './doctor/finding.ts';
 import { checkStoredData } from './doctor/stored-data.ts';
 
 /**
- * Reports lake tables that every bank area can read by default, SQL models that are unreadable because they
+ * Reports lake tables that nobody has given readers, SQL models that are unreadable because they
  * cannot inherit masks or row filters, and policy entries that match no table.
  */
 export const checkTableReaders = (config: Config): Promise<Finding> =>
   checkStoredData(config, async (pool) => {
     const { reviewConfiguredPolicies } = await import('../lake/lake.ts');
-    const { open, closed, unreadable, unmatched } = await reviewConfiguredPolicies(config, pool);
+    const { withoutReaders, closed, unreadable, unmatched, misspelt } = await reviewConfiguredPolicies(
+      config,
+      pool,
+    );
     const problems = [
       {
         names: unreadable,
@@ -17,8 +20,8 @@ export const checkTableReaders = (config: Config): Promise<Finding> =>
         advice: 'Repair a table that cannot be read, or remove its catalog entry with `lastro table drop`.',
       },
       {
-        names: open,
-        found: 'every area can read',
+        names: withoutReaders,
+        found: 'closed until they have readers:',
         advice: 'Declare `readers` in their pipelines, or in LAKE_POLICIES; see docs/data/access.md.',
       },
       {
@@ -31,10 +34,15 @@ export const checkTableReaders = (config: Config): Promise<Finding> =>
         found: 'entries of LAKE_POLICIES that match no table:',
         advice: 'Correct their names.',
       },
+      {
+        names: misspelt,
+        found: 'misspelt entries, whose tables are closed because they would lack masks:',
+        advice: 'Give each entry the name of its table.',
+      },
     ].filter(({ names }) => names.length > 0);
-    if (problems.length === 0) return { status: 'ok', found: 'no table is open by default' } as const;
+    if (problems.length === 0) return { status: 'ok', found: 'every table has its policy' } as const;
     return {
-      status: 'warn',
+      status: misspelt.length > 0 ? 'fail' : 'warn',
       found: problems.map(({ found, names }) => `${found} ${names.join(', ')}`).join('; '),
       advice: problems.map(({ advice }) => advice).join(' '),
     } as const;

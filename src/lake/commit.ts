@@ -23,6 +23,8 @@ import {
 import type { RewriteDeps } from './maintenance/compact.ts';
 import { deleteRows } from './maintenance/remove-rows.ts';
 import { type ChangedGroups, markStale } from './model-registry/staleness.ts';
+import type { ExamineDeps } from './policies/masks/examine.ts';
+import { applyMasks, type MaskUpdate, planMasks } from './policies/masks/in-commit.ts';
 
 /** The lake, and the database whose transaction a commit runs in. */
 export type CommitDeps = { readonly lake: Lake; readonly pool: Pool };
@@ -90,7 +92,7 @@ export type CommitResult = {
  * holds its lease, applies the changes in the order of their table names (so that two commits cannot
  * deadlock), and marks the SQL models that read those tables as stale. It then calls `also` to write whatever
  * must become visible with the changes: ledger rows, stream positions, outbox messages. Empty changes are
- * skipped.
+ * skipped. Personal data in the new files is masked in the same transaction.
  * @throws FenceLostError the lease has passed to another holder; nothing was committed
  * @throws TableConflictError another writer changed the files that a change replaces; nothing was committed
  */
@@ -113,6 +115,7 @@ export async function commit<T>(
 ): Promise<T | CommitResult> {
   const ordered = sortByTable(request, changes);
   if (also || ordered.length > 1) requireTransactions(lake, 'this operation');
+  const masks = await masksOf({ lake }, ordered);
 
   return transaction(pool, async (tx) => {
     if (request.fence !== 'none') await assertFence(tx, request.fence);
@@ -125,6 +128,9 @@ export async function commit<T>(
     const deletedRows: Record<string, number> = {};
     for (const change of ordered) {
       const name = getTableName(change);
+      const update = masks.get(change);
+      if (update) await applyMasks(lake, name, update, tx);
+
       const applied = await apply(lake, change, buildOptions(request, change, catalogTx));
       if (change.properties) await setProperties(lake, name, change.properties, catalogTx ? { tx } : {});
       if (!applied) continue;
@@ -144,13 +150,43 @@ export async function commit<T>(
 
 /** Applies changes to a draft, which has no other writer and no records in the database. */
 export const commitToDraft = async (
-  { lake }: { readonly lake: Lake; readonly stored: object },
+  draft: ExamineDeps & { readonly stored: object },
   changes: readonly Change[],
 ): Promise<void> => {
+  const { lake } = draft;
+  const masks = await masksOf(draft, changes);
+
   for (const change of changes) {
+    const update = masks.get(change);
+    if (update) await applyMasks(lake, getTableName(change), update);
+
     await apply(lake, change, {});
     if (change.properties) await setProperties(lake, getTableName(change), change.properties);
   }
+};
+
+const addedFiles = (change: Change): readonly DataFile[] => {
+  if ('append' in change) return change.append;
+  return 'with' in change ? change.with : [];
+};
+
+/** Returns the masks that each table needs for its changes, under the first of them. */
+const masksOf = async (
+  deps: ExamineDeps,
+  changes: readonly Change[],
+): Promise<Map<Change, MaskUpdate | undefined>> => {
+  const masks = new Map<Change, MaskUpdate | undefined>();
+
+  for (const own of Map.groupBy(changes, getTableName).values()) {
+    const [first] = own;
+    const write = {
+      schema: own.flatMap(({ schema = [] }) => schema),
+      files: own.flatMap(addedFiles),
+      properties: Object.assign({}, ...own.map(({ properties }) => properties)),
+    };
+    if (first) masks.set(first, await planMasks(deps, { table: first.table, ...write }));
+  }
+  return masks;
 };
 
 const markModelsStale = async (

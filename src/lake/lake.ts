@@ -226,8 +226,9 @@ export {
   restartRecoveryWindow,
 } from './maintenance/expired-files.ts';
 export { autoCompactionProperty } from './maintenance/maintain.ts';
-export { countAll, countRows, inGroups, queryInGroups } from './maintenance/matching-files.ts';
+export { countAll, countRows, queryInGroups } from './maintenance/matching-files.ts';
 export { removedRowsProperty, sampleRows, stageRemoval, type TextRow } from './maintenance/remove-rows.ts';
+export { inGroups } from './scan-groups.ts';
 export { isCopyOnWrite } from './upsert/replace-rows.ts';
 export { findByKey, openUpsert, type Upsert } from './upsert/upsert.ts';
 
@@ -248,6 +249,11 @@ export {
   protectionIn,
 } from './drafts/protection.ts';
 export { draftModel, draftRows } from './drafts/tables.ts';
+export type { TableProperties } from './iceberg/governance.ts';
+export { keepsLinkedRows } from './iceberg/governance.ts';
+export { masksChange, rememberedMasks } from './iceberg/remembered-masks.ts';
+export { damageOf } from './iceberg/unreadable.ts';
+export { aroundDamage, findDamagedTables } from './maintenance/damaged-tables.ts';
 export {
   isModelOwner,
   isWrittenSinceRemoval,
@@ -257,6 +263,11 @@ export {
 } from './model-registry/removed-definitions.ts';
 export { type ConfiguredLake, formerAddresses, openConfiguredLake } from './open-lake.ts';
 export { removeOrderList } from './order-list-name.ts';
+export { examineRows } from './policies/masks/examine.ts';
+export { replayProtections, saveProtection } from './policies/masks/saved-protection.ts';
+export { readerPolicy } from './policies/reader-policy.ts';
+export { declaredPolicy } from './policies/table-policy.ts';
+export { findUndeclared, undeclaredText } from './policies/undeclared-columns.ts';
 export { reviewConfiguredPolicies } from './policy-review.ts';
 export { searchLake } from './privacy/access/holdings.ts';
 export { answerCells, isAboutOtherPerson, type Omission, omissionsIn } from './privacy/access/omissions.ts';
@@ -265,6 +276,7 @@ export {
   completeAwaitedBuilds,
   completeEarlierBuilds,
   lockReceipts,
+  withoutToDoSql,
 } from './privacy/erasure/awaited-builds.ts';
 export type {
   CaptureIndex,
@@ -282,17 +294,15 @@ export { screenPartialRows } from './privacy/erasure/returns/partial-rows.ts';
 export { screenEvents, screenRejectedEvents, screenResponse } from './privacy/erasure/returns/raw.ts';
 export { type ScreenedRows, screenRows } from './privacy/erasure/returns/rows.ts';
 export {
-  deletingColumns,
-  deletingColumnsText,
   erasureAdvice,
+  requireOnePersonEach,
   subjectName,
 } from './privacy/erasure/several-people.ts';
 export {
   declaredSubjects,
   linkedTables,
-  unassignedColumns,
-  unassignedText,
 } from './privacy/erasure/subjects.ts';
+export type { FinishedTables } from './privacy/erasure/walk.ts';
 export { heldCopyText } from './privacy/holds/holds.ts';
 export { type KeptRead, mayHaveRead, mayRepeatRead, noteReads } from './privacy/kept-reads.ts';
 export { checkNewLinks, requireSoundLinks } from './privacy/links/declarations.ts';
@@ -302,7 +312,6 @@ export {
   ownSubjects,
   pathsToCpf,
   readLinkGraph,
-  requireReadableTargets,
   subjectsOf,
 } from './privacy/links/graph.ts';
 export { refreshHeldCodes } from './privacy/links/held-codes.ts';

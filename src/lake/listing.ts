@@ -9,6 +9,7 @@ import type { Lake } from './iceberg/table.ts';
 import { findReadableTable, type UnreadableTable } from './iceberg/unreadable.ts';
 import { governedLake, policyOfTable } from './policies/decide.ts';
 import { pseudonymColumns, pseudonymName } from './policies/pseudonyms.ts';
+import { readerPolicy } from './policies/reader-policy.ts';
 import { mayRead, protectionOf, type TablePolicy } from './policies/table-policy.ts';
 import type { Column } from './result-rows.ts';
 import { describeTable } from './table-description.ts';
@@ -175,7 +176,7 @@ export const showView = async (
 export const showTable = async (lake: Lake, policies: Policies, name: string, reader: Reader) => {
   const table = await findReadableTable(lake, name);
   if (!table) return null;
-  const policy = await policyOfTable(lake, policies, table);
+  const policy = await readerPolicy(lake, policies, table);
   if (!mayRead(policy, reader)) return null;
   const found = await describeTable(lake, table);
   const pseudonyms = pseudonymColumns(policy, currentSchema(table.metadata));

@@ -27,6 +27,7 @@
     transform_alerts: { redacted: shown, plain: table_name name key severity }
     iceberg_tables: { plain: catalog_name table_namespace table_name metadata_location previous_metadata_location iceberg_type }
     iceberg_namespace_properties: { plain: catalog_name namespace property_key property_value }
+    table_protections: { plain: table_name properties }
     lake_addresses: { plain: url }
     lake_unreferenced_files: { plain: folder name }
   store:

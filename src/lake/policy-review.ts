@@ -1,18 +1,17 @@
 import type { Pool } from 'pg';
 import type { Config } from '../platform/config.ts';
+import { declaredReaders } from './iceberg/governance.ts';
 import type { Policies } from './iceberg/policy-schema.ts';
 import type { Lake } from './iceberg/table.ts';
 import { openConfiguredLake } from './open-lake.ts';
-import { governedLake } from './policies/decide.ts';
+import { factsOf, type GovernedTable, governedLake } from './policies/decide.ts';
 import { configuredPolicies, unmatchedEntries } from './policies/policies.ts';
+import { similarEntries } from './policies/reader-policy.ts';
 
 /** The findings of a policy review that need an operator's attention. */
 export type PolicyReview = {
-  /**
-   * Tables that every bank department (area) can read, although neither their definition nor a policy file
-   * says so.
-   */
-  readonly open: readonly string[];
+  /** Tables of release 0.2 or another engine, which only administrators read until they are given readers. */
+  readonly withoutReaders: readonly string[];
   /**
    * SQL models that cannot inherit the masks or row filters of their source tables, so that only
    * administrators may read them.
@@ -22,17 +21,30 @@ export type PolicyReview = {
   readonly unreadable: readonly string[];
   /** Entries of LAKE_POLICIES that match no table. */
   readonly unmatched: readonly string[];
+  /** Those of them that are spelt almost like a table which lacks their masks, as `entry (table)`. */
+  readonly misspelt: readonly string[];
 };
+
+const lacksReaders = ({ name, table, policy }: GovernedTable): boolean =>
+  /^(silver|gold)\./.test(name) &&
+  declaredReaders(table.metadata.properties) === 'legacy' &&
+  policy.readers === 'admin' &&
+  policy.readersEntry === undefined;
 
 export const reviewPolicies = async (lake: Lake, policies: Policies): Promise<PolicyReview> => {
   const { governed: tables, unreadable } = await governedLake(lake, policies);
   const names = [...tables, ...unreadable].map(({ name }) => name);
 
   return {
-    open: tables.flatMap(({ name, policy }) => (policy.isOpenByDefault ? [name] : [])),
+    withoutReaders: tables.filter(lacksReaders).map(({ name }) => name),
     closed: tables.flatMap(({ name, policy }) => (policy.closed && !policy.isRaw ? [name] : [])),
     unreadable: unreadable.map(({ problem }) => problem),
     unmatched: unmatchedEntries(policies, names),
+    misspelt: tables.flatMap(({ name, table, policy }) =>
+      similarEntries(policies, [name, factsOf(table)], policy)
+        .filter((entry) => !names.includes(entry))
+        .map((entry) => `${entry} (${name})`),
+    ),
   };
 };
 

@@ -10,8 +10,8 @@ import type { Policies } from './iceberg/policy-schema.ts';
 import type { Lake, Table } from './iceberg/table.ts';
 import { findTable } from './iceberg/tables.ts';
 import { grantedTables } from './policies/data-access.ts';
-import { governedTables, policyOfTable } from './policies/decide.ts';
 import { recordPersonalRead } from './policies/personal-reads.ts';
+import { readerPolicy, readersLake } from './policies/reader-policy.ts';
 import { auditedColumns, hasMasks, mayRead, type TablePolicy } from './policies/table-policy.ts';
 
 export type RestCatalogDeps = {
@@ -148,8 +148,9 @@ const visibleTables = async (
   under: string,
 ): Promise<TableName[]> => {
   const [lake, seesInFull] = [await deps.lake(), await accessOf(deps, request)];
-  const visible = (await governedTables(lake, deps.policies, 'all')).flatMap(({ name, table, policy }) =>
-    (under === '' || name.startsWith(`${under}.`)) && seesInFull(name, policy) ? [table.name] : [],
+  const visible = (await readersLake(lake, deps.policies, 'all')).governed.flatMap(
+    ({ name, table, policy }) =>
+      (under === '' || name.startsWith(`${under}.`)) && seesInFull(name, policy) ? [table.name] : [],
   );
   if (visible.length === 0 && under !== '')
     throw new CatalogError(
@@ -172,7 +173,7 @@ const loadForReader = async (
   const table =
     isTableName(name) && isLakeTable(parseTableName(name)) ? await findTable(await deps.lake(), name) : null;
   if (!table) throw new CatalogError(404, 'NoSuchTableException', `Table ${name} not found.`);
-  const policy = await policyOfTable(await deps.lake(), deps.policies, table, 'all');
+  const policy = await readerPolicy(await deps.lake(), deps.policies, table, 'all');
   if (!(await accessOf(deps, request))(name, policy)) {
     throw new CatalogError(
       403,

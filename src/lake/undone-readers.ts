@@ -11,10 +11,15 @@ import {
 } from './iceberg/governance.ts';
 import { keyOf, readMetadata } from './iceberg/io.ts';
 import type { TableMetadata } from './iceberg/metadata.ts';
+import { currentSchema } from './iceberg/metadata.ts';
+import { masksChange, rememberedMasks } from './iceberg/remembered-masks.ts';
 import type { Lake, Table } from './iceberg/table.ts';
-import { listTables, setProperties } from './iceberg/tables.ts';
+import { listTables, loadTable, setProperties } from './iceberg/tables.ts';
 import { findReadableTable } from './iceberg/unreadable.ts';
 import { endedDeclassification, recordedDeclassification } from './lineage/declassification.ts';
+import { savedProtection } from './policies/masks/saved-protection.ts';
+import { strictness } from './policies/table-policy.ts';
+import { linkedTables } from './privacy/erasure/subjects.ts';
 
 /**
  * The period between the restore point and the restore. The restore discarded the table changes made in it.
@@ -68,8 +73,6 @@ const commonReaders = (one: Readers, other: Readers): Readers => {
   return areas.length > 0 ? { areas } : 'admin';
 };
 
-const strictness = { clear: 0, masked: 1, hidden: 2 };
-
 /**
  * Returns the table properties that re-apply the protections in `later`, the table metadata that a restore
  * discarded: its column masks, and its removal of a declassification (an exemption from the source tables'
@@ -84,7 +87,12 @@ const missingProtection = (
     ([column, { shown }]) => strictness[shown] > strictness[current.get(column)?.shown ?? 'clear'],
   );
   const ended = endedDeclassification(properties, recordedDeclassification(later.properties));
-  if (stricter.length === 0 && Object.keys(ended).length === 0) {
+  const masks = rememberedMasks(properties);
+  const listed = masksChange(properties, {
+    ...masks,
+    listed: { ...masks.listed, ...rememberedMasks(later.properties).listed },
+  });
+  if (stricter.length === 0 && Object.keys({ ...ended, ...listed }).length === 0) {
     return undefined;
   }
 
@@ -92,6 +100,7 @@ const missingProtection = (
     ...(stricter.length > 0 && {
       [personalProperty]: JSON.stringify(Object.fromEntries([...current, ...stricter])),
     }),
+    ...listed,
     ...ended,
   };
 };
@@ -107,6 +116,18 @@ const restoredMetadata = async ({ store }: Lake, { metadata }: Table, at: Date):
     : metadata;
 };
 
+/** Gives a restored table the masks and the declaration that the journal has for it. A link to a lost table waits. */
+const protectAgain = async (lake: Lake, table: Table, existing: readonly string[]): Promise<void> => {
+  const name = formatTableName(table.name);
+  const changes = await savedProtection(lake.erasures?.db, {
+    name,
+    columns: currentSchema(table.metadata).fields,
+    properties: table.metadata.properties,
+    applies: (column) => linkedTables({ column }).every((target) => existing.includes(target)),
+  });
+  if (Object.keys(changes).length > 0) await setProperties(lake, name, changes);
+};
+
 /**
  * After a database restore: revokes again any read access to tables that had been revoked since the restore
  * point. Read permissions are stored in each table's metadata, and the discarded metadata files are still in
@@ -119,17 +140,19 @@ export const narrowUndoneReaders = async (lake: Lake, period: Period, except?: s
     return declared === 'legacy' ? 'lake' : declared === 'undeclared' ? 'admin' : declared;
   };
   const undone: Undone[] = [];
-  for (const name of (await listTables(lake)).map(formatTableName)) {
+  const names = (await listTables(lake)).map(formatTableName);
+  for (const name of names) {
     if (name === except) continue;
     // Skip a table whose metadata cannot be read: it is closed, and the reconciliation after a restore
     // reports it.
     const table = await findReadableTable(lake, name);
     const later = table && (await findAbandoned(lake, table, period));
+    if (table) await protectAgain(lake, table, names);
     if (!table || later?.metadata['table-uuid'] !== table.metadata['table-uuid']) continue;
     const [current, wanted] = [readersOf(table.metadata), readersOf(later.metadata)];
     const common = formatReaders(commonReaders(current, wanted));
     const changes = {
-      ...missingProtection(table.metadata, later.metadata),
+      ...missingProtection((await loadTable(lake, name)).metadata, later.metadata),
       ...(common !== formatReaders(current) && { [readersProperty]: common }),
     };
     if (Object.keys(changes).length > 0) await setProperties(lake, name, changes);

@@ -129,7 +129,7 @@ export const register: RegisterCommands = (program, context) => {
     )
     .option(
       '--retain <column:days>',
-      'do not erase a row until so many days after the date in this column; add :linked to also keep the rows that link to it, and those on its path to the person',
+      'do not erase a row, the rows that link to it or those on its path to the person until so many days after the date in this column; add :unlinked to keep only the row',
     )
     .option('--ground <text>', 'the legal ground for the personal columns, for `lastro access record`')
     .option(...checkOption)

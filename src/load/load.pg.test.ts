@@ -85,14 +85,14 @@ describe('appending loads', () => {
     expect(await preview()).toContain('It would replace 3 rows.');
   });
 
-  it('says that a new column beside personal ones is not masked', async () => {
+  it('masks a new contact column beside CPFs', async () => {
     const load = async (path: string, ...flags: string[]) =>
       (await t.lastro(['load', path, '--table', 'a.mail', ...flags])).stdout;
-    await load(await t.file('mail1.csv', 'id,email\n1,a@example.com\n'), '--personal', 'email');
-    const wider = await t.file('mail2.csv', 'id,email,email2\n2,b@example.com,c@example.com\n');
+    await load(await t.file('mail1.csv', 'cpf,email\n52998224725,a@example.com\n'), '--personal', 'email');
+    const wider = await t.file('mail2.csv', 'cpf,email,email2\n11144477735,b@example.com,c@example.com\n');
 
-    expect(await load(wider, '--dry-run', '--personal', 'email2')).not.toContain('not masked');
-    expect(await load(wider)).toMatch(/New columns: email2 \(not masked: email2;.*--personal/);
+    expect(await load(wider, '--dry-run', '--personal', 'email2')).not.toContain('would mask');
+    expect(await load(wider)).toContain('masked the personal data in email2;');
     expect(await load(wider, '--personal', 'email2')).toContain('declared email2 personal');
   });
 

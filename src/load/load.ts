@@ -18,13 +18,7 @@ import { rememberPrecedence } from './inputs/precedence.ts';
 import { findColumn } from './inputs/schema.ts';
 import { loadKind } from './journal.ts';
 import { memoryProperties, withMemory } from './memory.ts';
-import {
-  addPersonal,
-  noteLinkChanges,
-  noteUndeclared,
-  withPersonalColumns,
-  withUnmaskedColumns,
-} from './personal.ts';
+import { addPersonal, noteLinkChanges, noteUndeclared, withPersonalColumns } from './personal.ts';
 import { openSteps } from './progress.ts';
 import {
   countRows,
@@ -157,7 +151,7 @@ export const previewLoad = (deps: LoadDeps, request: LoadRequest): Promise<LoadS
       }
       work.notices.push(...work.screening.notices());
       const files = delivered.map(({ file }) => file);
-      const summary = await withUnmaskedColumns(work, summaryOf(work, selection, reading, files));
+      const summary = summaryOf(work, selection, reading, files);
       return { ...summary, ...(request.replace && { rowsBefore: await countTargetRows(work) }), preview };
     },
   );
@@ -198,7 +192,7 @@ const loadNothing = async (asked: Work, selection: Selection, run: LeasedRun): P
     for (const [column, { via }] of Object.entries(request.personal))
       if (via) notices.push(`linked ${column} to ${via}`);
     if (request.retain) {
-      const { days, from, linked } = request.retain;
+      const { days, from, linked = true } = request.retain;
       notices.push(
         `erasures keep each row${linked ? ' and its linked rows' : ''} for ${counted(days, 'day')} after ${from}`,
       );

@@ -1,36 +1,31 @@
 import { isDeepStrictEqual } from 'node:util';
 import {
   checkNewLinks,
-  cpfColumns,
-  type DataFile,
+  currentSchema,
   declaredPersonal,
-  declaredSubjects,
   declarePersonal,
-  deletingColumns,
-  deletingColumnsText,
-  erasureAdvice,
+  examineRows,
   type Field,
   findPossibleLinks,
   findTable,
   type Lake,
   linkOption,
+  loadTable,
+  masksChange,
   mergePersonal,
   ownPolicy,
   type Personal,
   type PersonalColumn,
   parsePersonal,
   personalSchema,
-  subjectName,
+  rememberedMasks,
+  requireOnePersonEach,
   type Table,
-  unassignedColumns,
-  unassignedText,
+  type TableProperties,
 } from '../lake/lake.ts';
-import { quoteText } from '../platform/duckdb/session.ts';
 import { ExpectedError } from '../platform/errors.ts';
-import { mostlyMentionCpfs } from '../shared/cpf-mentions.ts';
 import { findColumn } from './inputs/schema.ts';
 import type { LoadRequest } from './request.ts';
-import type { LoadSummary } from './summary.ts';
 import type { Work } from './work.ts';
 
 type PersonalColumns = NonNullable<LoadRequest['personal']>;
@@ -65,17 +60,15 @@ const ownColumnsOf = (word: string | undefined): Partial<PersonalColumn> => {
   return { with: names === 'none' ? [] : names.split('+') };
 };
 
-/** Reads `--retain encerrado_em:1825` and `--retain encerrado_em:1825:linked`. @throws ExpectedError */
+/** Reads `--retain encerrado_em:1825` with an optional `:linked` or `:unlinked`. @throws ExpectedError */
 export const parseRetain = ({ retain }: PersonalFlags): PersonalColumn['retain'] => {
   if (retain === undefined) return undefined;
 
-  const [, from, days, linked] = /^(.+):([1-9]\d{0,5})(:linked)?$/.exec(retain) ?? [];
+  const [, from, days, reach] = /^(.+):([1-9]\d{0,5})(?::(linked|unlinked))?$/.exec(retain) ?? [];
   if (!from) {
-    throw new ExpectedError(
-      '--retain: expected COLUMN:DAYS or COLUMN:DAYS:linked, such as encerrado_em:1825:linked',
-    );
+    throw new ExpectedError('--retain: expected COLUMN:DAYS[:linked|unlinked], such as encerrado_em:1825');
   }
-  return { from, days: Number(days), ...(linked && { linked: true }) };
+  return { from, days: Number(days), ...(reach && { linked: reach === 'linked' }) };
 };
 
 /** Reads `--personal cpf:delete,nome:hidden` and `--ground`. @throws ExpectedError */
@@ -147,31 +140,6 @@ const withRetain = async ({ deps, request }: Work): Promise<PersonalColumns | un
   return Object.fromEntries(declared);
 };
 
-/** Warns of declarations by which an erasure would miss a person's columns, or newly delete somebody else's row. */
-const noteSeveralPeople = (
-  { deps: { policies }, request, notices }: Work,
-  table: Table | null,
-  personal: PersonalColumns,
-  fields: readonly Pick<Field, 'name' | 'type'>[],
-): void => {
-  const listed = policies ? ownPolicy(policies, request.table).personal : [];
-  const policyWith = (added: PersonalColumns) => ({
-    personal: mergePersonal([...parsePersonal(withStored(table, added)), ...listed]),
-  });
-  const deletingWith = (added: PersonalColumns): string[] =>
-    deletingColumns(declaredSubjects(policyWith(added), { fields })).map(subjectName);
-
-  const unassigned = unassignedColumns(policyWith(personal), fields);
-  if (unassigned.length > 0) {
-    notices.push(unassignedText(request.table, unassigned));
-  }
-
-  const deleting = deletingWith(personal);
-  if (deleting.length > deletingWith({}).length) {
-    notices.push(deletingColumnsText(deleting));
-  }
-};
-
 /**
  * Returns `work` with the column names of `--personal` and `--retain` changed to the table's spelling of them.
  * @throws ExpectedError if a declaration names an unknown column, which would leave the intended column
@@ -211,7 +179,7 @@ export const withPersonalColumns = async (
 
   const table = await findTable(deps.lake, request.table);
   await checkNewLinks(deps.lake, request.table, columns, withStored(table, personal));
-  noteSeveralPeople(work, table, personal, columns);
+  await requireOnePersonEach(deps.lake, request.table, columns, withStored(table, personal));
 
   return { ...work, request: { ...request, personal } };
 };
@@ -225,12 +193,6 @@ export const noteLinkChanges = ({ request, target, screening, notices }: Work, b
   const mayHaveErasedPeople = target.columns.length > 0 && !screening.isIdle;
 
   for (const [name, column] of Object.entries(request.personal ?? {})) {
-    if (known.get(name)?.retain?.linked && column.retain && !column.retain.linked) {
-      notices.push(
-        `the period of ${name} no longer keeps linked rows; to keep them, end --retain with :linked`,
-      );
-    }
-
     const earlier = known.get(name)?.via;
     if (!('via' in column) || column.via === earlier) continue;
 
@@ -268,15 +230,17 @@ export const addPersonal = async (
 /** Suggests a `via` link if no column identifies the person whom each row is about. */
 const noteLinks = async (
   { deps: { lake, policies }, request, notices }: Work,
-  declared: ReadonlyMap<string, PersonalColumn>,
+  properties: TableProperties,
   columns: readonly { name: string }[],
 ): Promise<void> => {
+  if (!policies) return;
+
+  const declared = ownPolicy(policies, request.table, properties).personal;
   const isIdentified = columns.some(({ name }) => {
     const { erase, via } = { ...declared.get(name.toLowerCase()), ...request.personal?.[name] };
     return erase ?? via;
   });
-  const links =
-    isIdentified || !policies ? [] : await findPossibleLinks({ lake, policies }, request.table, columns);
+  const links = isIdentified ? [] : await findPossibleLinks({ lake, policies }, request.table, columns);
   const [link] = links;
   if (link)
     notices.push(
@@ -284,72 +248,42 @@ const noteLinks = async (
     );
 };
 
-/** Adds `unmaskedColumns` to a load's summary. */
-export const withUnmaskedColumns = async (
-  { deps: { lake, policies }, request }: Work,
-  summary: LoadSummary,
-): Promise<LoadSummary> => {
-  if (!policies || summary.addedColumns.length === 0) return summary;
+/** Says in one line which columns are masked although nothing declares them, if `before` did not mask them. */
+const noteFound = (work: Work, before: TableProperties, after: TableProperties, verb: string): void => {
+  const { deps, request, notices } = work;
+  const maskedIn = (properties: TableProperties): string[] => Object.keys(rememberedMasks(properties).found);
+  const listed = deps.policies ? ownPolicy(deps.policies, request.table).personal.keys() : [];
+  const declared = [
+    ...listed,
+    ...declaredPersonal(after).map(([name]) => name),
+    ...Object.keys(request.personal ?? {}),
+  ];
 
-  const table = await findTable(lake, request.table);
-  const { personal } = ownPolicy(policies, request.table, table?.metadata.properties);
-  const unmaskedColumns = summary.addedColumns.filter(
-    (name) => !personal.has(name.toLowerCase()) && !request.personal?.[name],
+  const found = maskedIn(after).filter(
+    (name) => !maskedIn(before).includes(name) && !declared.includes(name),
   );
-  return personal.size > 0 && unmaskedColumns.length > 0 ? { ...summary, unmaskedColumns } : summary;
-};
-
-/**
- * Warns about columns of `relation` that contain CPFs, but that neither the table nor an access policy
- * declares as personal data.
- */
-export const noteUndeclared = async (
-  work: Work,
-  relation: string,
-  columns: readonly { name: string; type: string }[],
-): Promise<void> => {
-  const {
-    deps: { lake, policies },
-    request,
-    session,
-    notices,
-  } = work;
-  if (!policies) return;
-  const { personal } = ownPolicy(
-    policies,
-    request.table,
-    (await findTable(lake, request.table))?.metadata.properties,
-  );
-  await noteLinks(work, personal, columns);
-
-  const others = columns.filter(({ name }) => !personal.has(name.toLowerCase()) && !request.personal?.[name]);
-  const found = await cpfColumns(session, relation, others);
-  const declared = [...personal.values(), ...Object.values(request.personal ?? {})];
-  if (found.length > 0)
-    notices.push(
-      `CPFs in ${found.join(', ')} are not declared personal, so they are neither masked nor erased: add --personal ${found[0]} to mask them, or ${erasureAdvice(found, declared)}`,
-    );
-
-  const texts = others.filter(({ name, type }) => type === 'string' && !found.includes(name));
-  const mentioning = await cpfColumns(session, relation, texts, mostlyMentionCpfs);
-  if (mentioning.length > 0) {
-    notices.push(
-      `CPFs inside the text of ${mentioning.join(', ')} are not masked: add --personal ${mentioning.join(',')}`,
-    );
+  if (found.length > 0) {
+    notices.push(`${verb} the personal data in ${found.join(', ')}; --personal COLUMN:clear shows a column`);
   }
 };
 
-/**
- * Warns about columns that contain CPFs but are not declared personal. Samples only the smallest data file
- * that the load wrote.
- */
-export const noteUndeclaredIn = async (
+/** After a load's commit: names the columns that it masked, and suggests a link. */
+export const noteMasked = async (work: Work, before: Table): Promise<void> => {
+  const { metadata } = await loadTable(work.deps.lake, work.request.table);
+
+  await noteLinks(work, metadata.properties, currentSchema(metadata).fields);
+  noteFound(work, before.metadata.properties, metadata.properties, 'masked');
+};
+
+/** For a dry run: names the columns of `relation` that the load would mask, and suggests a link. */
+export const noteUndeclared = async (
   work: Work,
-  files: readonly DataFile[],
-  columns: readonly { name: string; type: string }[],
+  relation: string,
+  columns: readonly Pick<Field, 'name' | 'type'>[],
 ): Promise<void> => {
-  const [file] = files.filter(({ content }) => content === 'data').sort((a, b) => a.bytes - b.bytes);
-  if (!file) return;
-  using held = await work.deps.files.hold([file.path]);
-  await noteUndeclared(work, `read_parquet(${quoteText(held.localPath(file.path))})`, columns);
+  const { properties = {} } = (await findTable(work.deps.lake, work.request.table))?.metadata ?? {};
+  const masks = await examineRows(work.session, relation, columns, rememberedMasks(properties));
+
+  await noteLinks(work, properties, columns);
+  noteFound(work, properties, { ...properties, ...masksChange(properties, masks) }, 'would mask');
 };

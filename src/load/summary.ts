@@ -69,8 +69,6 @@ export type LoadSummary = {
   readonly snapshotId: string | null;
   readonly columns: readonly NamedColumn[];
   readonly addedColumns: readonly string[];
-  /** The added columns that are not declared personal, in a table where others are. Absent if there are none. */
-  readonly unmaskedColumns?: readonly string[];
   /** The columns that are new or have another type. */
   readonly changedColumns: readonly string[];
   readonly files: readonly FileSummary[];

@@ -31,13 +31,7 @@ import { readAs } from './inputs/read-as.ts';
 import { zoneIn } from './inputs/schema.ts';
 import { type LoadedFile, recordFiles, recordInterval } from './journal.ts';
 import { memoryAfter, memoryProperties, memoryProperty } from './memory.ts';
-import {
-  addPersonal,
-  noteLinkChanges,
-  noteUndeclaredIn,
-  withPersonalColumns,
-  withUnmaskedColumns,
-} from './personal.ts';
+import { addPersonal, noteLinkChanges, noteMasked, withPersonalColumns } from './personal.ts';
 import { countRows, inspectFiles, type Reading, readParts, type Selection } from './reading.ts';
 import { recipeProperties } from './recipe/recipe.ts';
 import { recordCopies } from './replacing/copies.ts';
@@ -139,7 +133,7 @@ const stage = async (
   const results = await writeFiles(work, reading, planOf(work, prepared, reading).table);
   await checkCompleteness(work, selection, reading, results);
   const files = results.map(({ file }) => file);
-  const summary = await withUnmaskedColumns(work, summaryOf(work, selection, reading, files));
+  const summary = summaryOf(work, selection, reading, files);
   const [parts, data] = [results.map(({ part }) => part), results.flatMap((one) => one.data)];
 
   const basis = await loadTable(deps.lake, request.table);
@@ -178,7 +172,6 @@ const stage = async (
   if (rejected.length > 0)
     changes.push(await quarantineChange(work, { table: request.table, runId, at }, rejected));
 
-  await noteUndeclaredIn(work, own.written, schema.columns);
   return {
     basis,
     changes,
@@ -285,6 +278,7 @@ export const writeAndCommit = async (
     const problem = `${runId} loaded the rows, but could not open ${request.table} to its new readers`;
     throw new ExpectedError(`${problem}: ${messageOf(cause)}`, 1, { cause });
   });
+  await noteMasked(work, staged.basis);
   await rememberPrecedence(work);
   await keepComments(deps.lake, request.table, reading);
   work.notices.push(...(await heldCopyNotices(deps, request.table)));

@@ -173,7 +173,7 @@ describe('the score of a retained loan', () => {
 
   beforeAll(async () => {
     const open = ['contrato,cpf,atrasos,uso,fim', `81,${regina},0,0.2,2999-01-01`];
-    await bank.load('lc.abertos', open, '--personal', 'cpf:delete', '--retain', 'fim:30');
+    await bank.load('lc.abertos', open, '--personal', 'cpf:delete', '--retain', 'fim:30:unlinked');
     await score('SELECT contrato, atrasos, uso FROM lc.abertos', 'lc.notas', '--key', 'contrato');
   });
 

@@ -83,6 +83,7 @@ export const modelGuard =
       areas: new Set([area]),
       granted: new Set(),
       isOperator: !isForArea,
+      readsUndeclared: true,
     };
     const access = await guardTables(policies, reader, async ({ table, columns }, { inheritedFrom }) => {
       omitted.push(...columns.filter(isOmitted));

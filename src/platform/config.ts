@@ -94,5 +94,10 @@ export const parseConfig = (env: NodeJS.ProcessEnv): Config => {
     );
   }
   const config = parsed.data as Config;
-  return { ...config, LASTRO_HOME: findHome(env) };
+  const hasOrdersTable = 'LASTRO_ORDERS_TABLE' in given || 'LASTRO_ORDERS_MAPPING' in given;
+  return {
+    ...(hasOrdersTable && { REPORT_CURRENT_ORDERS: 'dynamodb' }),
+    ...config,
+    LASTRO_HOME: findHome(env),
+  };
 };

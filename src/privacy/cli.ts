@@ -1,4 +1,3 @@
-import { hasRemainingData, hasUnreadTable } from '../archive/archive.ts';
 import { openConfiguredLake } from '../lake/lake.ts';
 import { type CliContext, type RegisterCommands, withOpened, writeOutput } from '../platform/cli/context.ts';
 import { effect } from '../platform/cli/effects.ts';
@@ -15,7 +14,7 @@ type EraseOptions = {
   client?: string;
   reference?: string;
   block?: boolean;
-  requireRetention?: boolean;
+  notTheirs?: string[];
   dryRun?: boolean;
   json?: boolean;
 };
@@ -37,11 +36,12 @@ export const register: RegisterCommands = (program, context) => {
     .option('--client <id>', "the person's client id in the archive (default: the CPF)")
     .option(
       '--block',
-      'for a source that keeps sending the person, such as a daily extract: also keep their new rows out of the lake, until `lastro suppression --unblock`',
+      'also keep out the rows with a new key, and those of tables that never had the person, until `lastro suppression --unblock`',
     )
     .option(
-      '--require-retention',
-      'stop before changing anything if the person has archived orders in an area without a retention period',
+      '--not-theirs <table>',
+      "record that the rows listed for a table, with the person's e-mail address or code, are somebody else's; repeatable",
+      (table: string, earlier: string[] = []) => [...earlier, table],
     )
     .option('--dry-run', 'show what would be erased and what must be retained, without changing anything')
     .option(...jsonOption)
@@ -51,33 +51,27 @@ export const register: RegisterCommands = (program, context) => {
 Examples:
   lastro erase 52998224725 --dry-run
   lastro erase 52998224725 --client cli_01K… --reference LGPD-118
-Exit codes: 0 only copies that expire by themselves remain, 1 other data remains (both are listed), 2 invalid usage, or stopped by --require-retention.
-Data that must be kept also gives 1. In --json, needsAction says whether anything is left to do.`,
+Exit codes: 0 nothing is left to do, 1 something is listed under "to do", 2 invalid usage.`,
     )
     .action((cpf: string, options: EraseOptions) => erase(context, plainDocument(cpf), options));
 };
 
 const erase = async (context: CliContext, cpf: string, options: EraseOptions): Promise<void> => {
-  const { client = cpf, reference = '', dryRun = false, block, requireRetention, json } = options;
+  const { client = cpf, reference = '', dryRun = false, block, notTheirs, json } = options;
   if (options.reference === undefined && !dryRun)
     throw new ExpectedError("required option '--reference <number>' not specified");
   if (!isCpf(cpf)) throw new ExpectedError('expected a CPF: eleven digits with valid check digits');
 
   const opening = openConfiguredLake({ config: context.config(), pool: await context.postgres() });
   const erased = await withOpened(opening, ({ lake }) =>
-    erasePerson(context, lake, { cpf, client, reference, by: localUser(), dryRun, block, requireRetention }),
+    erasePerson(context, lake, { cpf, client, reference, by: localUser(), dryRun, block, notTheirs }),
   );
-  const unread = (await hasUnreadTable(await context.postgres(), context.config()))
-    ? '\nmay remain in DynamoDB: unarchived orders, which were not searched; ask the order service, or erase again with their LASTRO_ORDERS_TABLE and REPORT_CURRENT_ORDERS=dynamodb'
-    : '';
   const receipt = dryRun ? '' : `\nreceipt: lastro report erasure ${shellWord(reference)} --out recibo.pdf`;
   const blocked =
     block && !dryRun
       ? `\nblocked: new lake rows of the person stay out of the tables that declare erase, until \`lastro suppression ${shellWord(reference)} --unblock\``
       : '';
-  await writeOutput(context, json, erased, `${erasureText(erased)}${unread}${blocked}${receipt}`);
+  await writeOutput(context, json, erased, `${erasureText(erased)}${blocked}${receipt}`);
 
-  const { desk, mandates, remaining, holds, archive } = erased;
-  const kept = [desk.kept, mandates.kept, mandates.documents.kept, remaining, holds];
-  if (kept.some(({ length }) => length > 0) || (archive && hasRemainingData(archive))) context.setExitCode(1);
+  if (erased.needsAction) context.setExitCode(1);
 };

@@ -78,9 +78,7 @@ it('an erasure replaces the name and address of her lake rows, lists what is unc
 
   const output = await desk.lastro('erase', her, '--reference', 'L2');
   expect(output).toContain(`check: query ${id}`);
-  expect(output.match(/not searched: .*/g)).toEqual([
-    'not searched: 1 table with no CPF and no column named like a key of the person; `lastro erase CPF --dry-run --json` lists all',
-  ]);
+  expect(output).not.toContain('not searched');
   expect((await desk.call('GET', `/v1/queries/${id}`, { as })).body).toMatchObject(
     queryOn('Pessoa apagada', 'apagado@example.invalid'),
   );

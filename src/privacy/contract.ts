@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import type { Lake, LakeErasure } from '../lake/lake.ts';
+import type { FinishedTables, Lake, LakeErasure } from '../lake/lake.ts';
 import type { CliContext } from '../platform/cli/context.ts';
 import type { Config } from '../platform/config.ts';
 import type { RowHolds } from '../platform/privacy/holds.ts';
@@ -48,6 +48,8 @@ export type LakeErasureRequest = Pick<ErasureRequest, 'cpf' | 'at' | 'dryRun'> &
     readonly namesAndEmails?: Subject['namesAndEmails'];
     readonly suppressionIds?: readonly string[] | undefined;
     readonly keepsSnapshots?: boolean;
+    readonly notTheirs?: readonly string[] | undefined;
+    readonly finished?: FinishedTables;
   };
 
 /** What each stage of an erasure gives to its places. */
@@ -55,7 +57,6 @@ export type StageInputs = {
   readonly archive: Omit<ErasureRequest, 'at'> & {
     readonly context: CliContext;
     readonly client: string;
-    readonly requireRetention?: boolean | undefined;
   };
   readonly database: DatabaseErasure;
   readonly lake: LakeErasureRequest;

@@ -87,14 +87,14 @@ describe('personal data in signed PDFs', () => {
       signed,
     );
     const [answer, again] = [await desk.erase(cpf), await desk.erase(cpf)];
-    expect([again.exitCode, again.remaining]).toEqual([1, answer.remaining]);
+    expect([again.exitCode, again.remaining]).toEqual([0, answer.remaining]);
     await removeFiles();
-    expect(await desk.erase(cpf)).toMatchObject({ exitCode: 1, remaining: answer.remaining });
+    expect(await desk.erase(cpf)).toMatchObject({ exitCode: 0, remaining: answer.remaining });
     expect((await desk.subjectReport(cpf)).store).toMatchObject([
       { folder: 'mandates/documents/', objects: 1 },
     ]);
     expect([answer.exitCode, ...answer.remaining.map(({ why }) => why)]).toEqual([
-      1,
+      0,
       expect.stringContaining('the same signed file'),
     ]);
   });
@@ -138,7 +138,7 @@ describe("personal data in a mandate's free text", () => {
   });
 
   it("erasure keeps a person named in a mandate's current text, and removes them from past versions once the current text omits them", async () => {
-    const kept = { exitCode: 1, mandates: { kept: [{ record: company, ground: 'named_by_others' }] } };
+    const kept = { exitCode: 0, mandates: { kept: [{ record: company, ground: 'named_by_others' }] } };
     expect(await desk.erase(cpf, '--dry-run')).toMatchObject(kept);
     await apply('Eleição de RITA MARCADA', 'Administra a sócia.');
     expect(await desk.erase(cpf)).toMatchObject(kept);
@@ -178,7 +178,7 @@ it("erasure replaces a legal instrument's id that contains the person's name, bu
       ],
     });
   await apply('saidaIolandaBrandao');
-  expect(await desk.erase(cpf)).toMatchObject({ exitCode: 1, mandates: { kept: [{ record: company }] } });
+  expect(await desk.erase(cpf)).toMatchObject({ exitCode: 0, mandates: { kept: [{ record: company }] } });
   await apply('ata-2021');
   expect(await desk.erase(cpf)).toMatchObject({ exitCode: 0 });
   expect(await desk.placesWith([cpf, 'iolanda', 'Iolanda'])).toEqual([]);

@@ -1,8 +1,9 @@
 // @module-tag slow
+
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { cpfOfPerson } from '../../sandbox/natural-persons.ts';
 import { type OrdersStandIn, startOrdersTable } from '../../sandbox/orders-table.ts';
-import { order } from '../../test/archive/test-archive.ts';
+import { endRetention, order } from '../../test/archive/test-archive.ts';
 import { runCommand } from '../../test/services/builders/command-line.ts';
 import { type Desk, openDesk, orderOf } from '../../test/services/builders/desk.ts';
 import { registerWith } from '../archive/cli.ts';
@@ -80,7 +81,7 @@ describe('lastro erase for orders in PostgreSQL', () => {
     expect(await ended.copies()).toEqual([]);
     expect(await current.copies()).toEqual(everything);
     expect(stdout).toMatch(new RegExp(`order ${current.orderKey} .*retention period.*, until \\d{4}`));
-    expect(exitCode).toBe(1);
+    expect(exitCode).toBe(0);
   });
 
   it('erases the messages of an order already deleted at the end of its retention period, except under a legal hold', async () => {
@@ -107,6 +108,8 @@ describe('lastro erase for orders in PostgreSQL', () => {
 });
 
 describe('lastro erase for archived orders', () => {
+  beforeAll(() => endRetention(desk.db, 'CRD01'));
+
   const archive = async (item) => {
     await dynamo.load([item]);
     await run(registerWith({ orderStore, issuedReports: async () => [] }), ['archive', 'run']);

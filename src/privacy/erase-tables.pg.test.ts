@@ -1,5 +1,6 @@
 // @module-tag slow
 // @module-tag extended
+
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import {
@@ -10,7 +11,7 @@ import {
 } from '@aws-sdk/client-dynamodb';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type OrdersStandIn, startOrdersTable } from '../../sandbox/orders-table.ts';
-import { order } from '../../test/archive/test-archive.ts';
+import { endRetention, order } from '../../test/archive/test-archive.ts';
 import { runCommand } from '../../test/services/builders/command-line.ts';
 import { type Desk, openDesk } from '../../test/services/builders/desk.ts';
 import { registerWith } from '../archive/cli.ts';
@@ -45,6 +46,7 @@ const mapping = {
 beforeAll(async () => {
   dynamo = await startOrdersTable();
   desk = await openDesk();
+  await endRetention(desk.db, 'CRD01', 'DOCS');
 
   const credentials = { accessKeyId: 'a', secretAccessKey: 'b' };
   client = new DynamoDBClient({ endpoint: dynamo.url, region: 'us-east-1', credentials });
@@ -138,21 +140,27 @@ describe('a person whose order is only in DynamoDB, before anything is archived'
 
     expect(await notesAfter(searching)).not.toContain('nunca foram arquivadas');
     expect(await notesAfter({ ...searching, LASTRO_ORDERS_TABLE: 'absent' })).toContain(
-      'nunca foram arquivadas',
+      'depende do controlador',
     );
+    expect(await notesAfter({})).toContain('nunca foram arquivadas');
   });
 
-  it('is erased with a notice if the table cannot be read', async () => {
-    const { stdout, exitCode } = await erase(cpf, { ...searching, LASTRO_ORDERS_TABLE: 'absent' });
-
-    expect(stdout).toContain('check: DynamoDB table absent: its unarchived orders could not be searched');
-    expect(exitCode).toBe(0);
-  });
-
-  it('is erased with a notice if reports do not read the table', async () => {
-    expect(await erase(cpf, mapped)).toMatchObject({
-      stdout: expect.stringContaining('may remain in DynamoDB'),
-      exitCode: 0,
+  it.each([
+    [
+      'cannot be read',
+      { LASTRO_ORDERS_TABLE: 'absent' },
+      'absent: its unarchived orders could not be searched',
+    ],
+    [
+      'is not to be read',
+      { LASTRO_ORDERS_TABLE: TableName, REPORT_CURRENT_ORDERS: 'off' },
+      'documents: its unarchived orders were not searched',
+    ],
+    ['is only named', { LASTRO_ORDERS_TABLE: 'ordens' }, 'ordens: unarchived orders name the person'],
+  ])('has something to do if the table %s', async (_, settings, text) => {
+    expect(await erase(cpf, settings)).toMatchObject({
+      stdout: expect.stringContaining(`to do:\n  DynamoDB table ${text}`),
+      exitCode: 1,
     });
   });
 });
@@ -167,15 +175,12 @@ it('erases a person whose order was archived twice', async () => {
   expect(await erase(cpf)).toMatchObject({ stdout: expect.stringContaining('2 orders erased'), exitCode: 0 });
 });
 
-it("removes a signer's name from the events of a mapped table, and says what may remain", async () => {
+it("removes a signer's name from the events of a mapped table", async () => {
   const cpf = '11144477735';
   await archiveDocument('signed', cpf);
   expect((await archive(['show', 'signed'])).stdout).toContain('Sampaio');
 
-  expect(await erase(cpf)).toMatchObject({
-    stdout: expect.stringContaining('may remain in the archive'),
-    exitCode: 0,
-  });
+  expect(await erase(cpf)).toMatchObject({ exitCode: 0 });
   expect((await archive(['show', 'signed'])).stdout).not.toContain('Sampaio');
 });
 
@@ -258,17 +263,33 @@ it('does not wait for a table that was deleted after its orders were archived', 
   expect(erased).toMatchObject({ stdout: expect.stringContaining('1 anonymised'), exitCode: 0 });
 });
 
-it('a dry run warns that a signed contract would lose its signer, until the area has a period', async () => {
+it('an area without a period keeps its signed contracts for ten years, and only a confirmation shortens a period', async () => {
   const cpf = '04718263590';
-  const dryRun = async () => (await run(register, ['erase', cpf, '--dry-run'], {})).stdout;
-  await archiveDocument('contract', cpf);
-  expect(await dryRun()).toMatch(/area DOCS has no retention period.*lastro retention DOCS --period/);
+  const setPeriod = (...args: string[]) =>
+    run(registerRetention, ['retention', 'NOVA1', '--period', ...args], {});
+  const own = { area_id: { S: 'NOVA1' }, cliente_requisitante_id: { S: cpf } };
+  const longAgo = { S: '2012-05-07T00:00:00Z' };
+  await dynamo.load([
+    order('ord_assinada', own),
+    order('ord_antiga', { ...own, data_criacao: longAgo, data_atualizacao: longAgo }),
+    order('ord_desistida', { ...own, status_ordem: { S: 'cancelada' } }),
+  ]);
+  await archive(['run'], {});
 
-  await run(registerRetention, ['retention', 'DOCS', '--period', '30y'], {});
+  expect(await erase(cpf)).toMatchObject({
+    stdout: expect.stringMatching(/2 orders erased.*kept:\n {2}archived order ord_assinada.*2034-05-05/s),
+    exitCode: 0,
+  });
 
-  const text = await dryRun();
-  expect(text).toContain('would be kept:\n  archived order contract');
-  expect(text).not.toContain('has no retention period');
+  await setPeriod('30y');
+  await expect(archive(['area', 'NOVA1', '--retention-months', '1'], {})).rejects.toThrow(
+    'needs a confirmation',
+  );
+  expect(await setPeriod('1y')).toMatchObject({ exitCode: 1 });
+  expect((await erase(cpf)).stdout).toMatch(/archived order ord_assinada.*2054-05-07/);
+
+  await setPeriod('1y', '--confirm', '1');
+  expect((await erase(cpf)).stdout).toContain('1 order erased');
 });
 
 describe('an order with a newer version', () => {

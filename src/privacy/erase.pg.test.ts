@@ -50,7 +50,7 @@ describe('lastro erase', () => {
     const other = await desk.decide(orderOf('alone'));
     expect(await erase()).toMatchObject({
       desk: { erased: [], kept: [{ orderId: orderKey, kept: { ground: 'open' } }] },
-      exitCode: 1,
+      exitCode: 0,
     });
 
     await desk.call('POST', `/v1/orders/${orderKey}/cancel`);

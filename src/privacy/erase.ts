@@ -1,4 +1,14 @@
-import { completeEarlierBuilds, formatTableName, type Lake, listTables } from '../lake/lake.ts';
+import { archivedOrdersTable } from '../archive/archive.ts';
+import {
+  aroundDamage,
+  completeEarlierBuilds,
+  damageOf,
+  type FinishedTables,
+  findDamagedTables,
+  formatTableName,
+  type Lake,
+  listTables,
+} from '../lake/lake.ts';
 import { filesOfPerson } from '../orders/orders.ts';
 import type { CliContext } from '../platform/cli/context.ts';
 import { openJournal, publishJournal } from '../platform/journal/journal.ts';
@@ -26,7 +36,8 @@ import { storeReceipt } from './receipt/receipts.ts';
 import { openErasureJournal } from './replay.ts';
 import type { ErasureResult } from './result.ts';
 import { eraseStage } from './stages.ts';
-import { type SummaryLine, summariseErasure } from './summary.ts';
+import { summariseErasure } from './summary.ts';
+import type { SummaryLine } from './summary-line.ts';
 import { setBlock } from './suppressions/suppressions.ts';
 import { unarchivedLeftovers } from './unarchived-orders.ts';
 import { withPeriodsInForce } from './wording.ts';
@@ -53,7 +64,8 @@ const updateHeldCopies = async (lake: Lake): Promise<void> => {
 export const erasePerson = async (
   context: CliContext,
   lake: Lake,
-  request: Omit<StageInputs['archive'], 'context'> & { readonly block?: boolean | undefined },
+  request: Omit<StageInputs['archive'], 'context'> &
+    Pick<StageInputs['lake'], 'notTheirs'> & { readonly block?: boolean | undefined },
 ): Promise<PersonErased> => {
   const { cpf, reference, by, dryRun } = request;
   const [config, db] = [context.config(), await context.postgres()];
@@ -62,13 +74,19 @@ export const erasePerson = async (
   const graph = await requireLinks({ config, db, lake });
   if (!dryRun) await importJournalledErasures(journal);
 
-  const { archive } = await eraseStage('archive', { ...request, context });
+  await findDamagedTables(lake);
+  const { archive } = await aroundDamage(lake, async () =>
+    damageOf(lake).has(archivedOrdersTable)
+      ? { archive: null }
+      : eraseStage('archive', { ...request, context }),
+  );
 
   const at = new Date();
   const inForce = await readHolds(db);
   const holds = rowHolds(inForce, cpf);
   const isHeld = (holds.personHold ?? holds.broadHold) !== undefined;
-  const subject = await withLakeAliases({ config, db, lake }, await lookUpPerson(journal, { cpf, at }));
+  const known = await lookUpPerson(journal, { cpf, at });
+  const subject = await aroundDamage(lake, () => withLakeAliases({ config, db, lake }, known));
   const erasure = { ...request, ...subject, ...holds, db, at, config, lake, isHeld };
 
   const record = dryRun ? undefined : await openErasureJournal(journal, cpf);
@@ -99,9 +117,11 @@ export const erasePerson = async (
     mails: mail.dropped,
   });
 
-  if (!dryRun) await updateHeldCopies(lake);
+  if (!dryRun) await aroundDamage(lake, () => updateHeldCopies(lake));
   const finalLoadsOf = await watchLoads(db, lake);
-  const eraseLake = async () => (await eraseStage('lake', erasure)).lake;
+  const finished: FinishedTables = new Map();
+  const eraseLake = async () =>
+    (await aroundDamage(lake, () => eraseStage('lake', { ...erasure, finished }))).lake;
   const { tables: inLake, queryResults } = await (dryRun
     ? eraseLake()
     : renewKeptRecords(db, suppressed, eraseLake));
@@ -110,12 +130,15 @@ export const erasePerson = async (
 
   const rest = await eraseStage('rest', { ...erasure, inLake });
   const leftovers = leftoversOf({ ...erasure, archive, desk, files, mandates, lake: inLake, ...rest });
-  const unarchived = await unarchivedLeftovers(config, {
-    clientIds: [cpf, request.client],
-    copies: archive?.copies ?? [],
-    isHeld,
-    signal: context.signal,
-  });
+  const unarchived = await unarchivedLeftovers(
+    { db, config },
+    {
+      clientIds: [cpf, request.client],
+      copies: archive?.copies ?? [],
+      isHeld,
+      signal: context.signal,
+    },
+  );
 
   const result: ErasureResult = {
     dryRun,
@@ -135,9 +158,10 @@ export const erasePerson = async (
   const general = generalHolds(inForce, result, cpf);
   const kept = keptRecords(result, general);
   const byHold = keptByHolds(inForce, kept, general);
+  const { toDo } = summariseErasure({ ...result, holds: byHold });
 
   if (!dryRun) {
-    const [holdIds, outcome] = [byHold.map(({ id }) => id), outcomeOf(result, kept, isHeld)];
+    const [holdIds, outcome] = [byHold.map(({ id }) => id), { ...outcomeOf(result, kept, isHeld), toDo }];
     const run = { reference, personIds: subject.personIds, erasedBy: by, erasedAt: at, holdIds, outcome };
     await transaction(db, (tx) => storeReceipt(tx, run));
     // A worker may have built a model or refreshed a copy before the receipt was stored.
@@ -146,7 +170,6 @@ export const erasePerson = async (
     await publishJournal(journal);
   }
 
-  const { toDo } = summariseErasure({ ...result, holds: byHold });
   const isBlocked = Boolean(request.block || suppressed?.suppressions[0].isBlocked);
   return { ...result, holds: byHold, isBlocked, needsAction: toDo.length > 0, toDo };
 };

@@ -2,11 +2,12 @@ import { z } from 'zod';
 import {
   configuredPolicies,
   findOwnValues,
+  governedLake,
   isAboutOtherPerson,
   type LinkGraph,
+  linkGraph,
   type OwnValue,
   readLinkGraph,
-  requireReadableTargets,
   requireSoundLinks,
   resolveCodes,
   withLakeDeps,
@@ -59,8 +60,13 @@ export const requireLinks = async ({
   db,
   lake,
 }: Pick<Search, 'config' | 'db' | 'lake'>): Promise<LinkGraph> => {
-  const graph = await readLinkGraph({ lake, policies: await configuredPolicies(config, db) });
-  await requireReadableTargets(lake, graph);
-  requireSoundLinks(graph);
+  const policies = await configuredPolicies(config, db);
+  const { governed, unreadable } = await governedLake(lake, policies);
+  const graph = linkGraph(policies, governed);
+
+  requireSoundLinks(
+    graph,
+    unreadable.map(({ name }) => name),
+  );
   return graph;
 };

@@ -61,8 +61,13 @@ describe('personal data in the lake', () => {
     Object.fromEntries(remaining.map((each) => [each.place, each.why]));
 
   it('erasure keeps and reports lake data that is declared only as masked, not declared as personal, within retention, under a legal hold or pinned by a tag', async () => {
-    const undeclared = await desk.loadCsv('outros.livre', `titular,n\n${cpf},1\n`, '--type', 'titular=long');
-    expect(undeclared.notices).toContainEqual(expect.stringContaining('CPFs in titular are not declared'));
+    const undeclared = await desk.loadCsv(
+      'outros.livre',
+      `titular,n\n${cpf},1\n39053344705,2\n`,
+      '--type',
+      'titular=long',
+    );
+    expect(undeclared.notices).toContainEqual(expect.stringContaining('masked the personal data in titular'));
     expect((await desk.loadCsv('outros.mascara', `cpf,n\n${cpf},1\n`, '--personal', 'cpf')).notices).toEqual(
       [],
     );
@@ -114,7 +119,9 @@ describe('personal data in the lake', () => {
     await desk.db.query('DROP SCHEMA consorcio');
     expect(record).toContain('| participantes.documento | erased |');
     expect(record).toContain('| consorcio.consorciado.documento | kept |');
-    expect(record).toContain('| cpf | masked | delete | 30 days after fim | Contrato |');
+    expect(record).toContain(
+      '| cpf | masked | delete | 30 days after fim, with its linked rows | Contrato |',
+    );
   });
 });
 
@@ -146,7 +153,7 @@ describe('a table of contracts with guarantors', () => {
     expect(pages).toContain('contrato: C1');
     expect(pages).not.toMatch(new RegExp(`Osvaldo|${osvaldo}|C4`));
     expect(pages).toContain('consta de outros registros da tabela banco.contratos');
-    expect(pages).toContain('"Lei 9.613","No mínimo 30 dias após fim"');
+    expect(pages).toContain('"Lei 9.613","No mínimo 30 dias após fim, com os registros vinculados"');
     expect(report.reads).toContainEqual(expect.objectContaining({ by: 'ana', resource: 'banco.contratos' }));
   });
 
@@ -185,7 +192,7 @@ describe('erasure and credit decisions', () => {
     await request(`p-${cpf}`, `Sou o titular do CPF ${dotted(cpf)}`);
     await exportNow(desk);
     const answer = await desk.erase(cpf);
-    expect(answer.exitCode).toBe(1);
+    expect(answer).toMatchObject({ exitCode: 0, toDo: [] });
     expect(listed(answer)).toContain('lake gold.decisoes_credito');
     expect(await desk.placesWith([cpf, dotted(cpf)])).toEqual(listed(answer));
   });

@@ -5,6 +5,7 @@ import type { OrderFiles } from '../orders/orders.ts';
 import type { DatabaseFinding } from '../platform/privacy/search.ts';
 import { plainCount } from '../shared/wording/counted.ts';
 import type { Erased } from './stages.ts';
+import { codeRowsText, possibleRowsText } from './unsearched-text.ts';
 
 /** A location that contains the person's data: `database TABLE.COLUMN`, `lake TABLE`, `store PREFIX`, `DynamoDB table NAME` or `publication NAME`. */
 type Location = { readonly place: string; readonly rows: number | null };
@@ -38,32 +39,49 @@ const unsearchedMembers = {
   needsAction: true,
 };
 
-const unsearchedBronze = ({ table, declared }: LakeErasure['unsearched'][number]) => ({
-  place: `lake ${table}`,
-  rows: null,
-  why: `it may still have the person, because the path of ${declared.join(' and ')} in its records is unknown. If the pipeline's SQL only renames it, run the pipeline once; otherwise declare it as that column's "field", and erase again`,
-  needsAction: true,
-});
+/** Lists what is to do in the lake's tables, besides the rows that the erasure found and left. */
+export const unsettledTables = (lake: LakeErasure): { table: string; why: string }[] => {
+  const orOthers = (table: string): string => `If they are somebody else's, add --not-theirs ${table}`;
 
-const unreadableTable = ({ table, problem }: NonNullable<LakeErasure['unreadable']>[number]) => ({
-  place: `lake ${table}`,
-  rows: null,
-  why: `not searched, because ${problem}. Erase the person with the engine that writes it, or repair it and erase again`,
-  needsAction: true,
-});
+  return [
+    ...lake.unsearched
+      .filter(({ needsPath }) => needsPath)
+      .map(({ table, declared }) => ({
+        table,
+        why: `it may still have the person, because the path of ${declared.join(' and ')} in its records is unknown. If the pipeline's SQL only renames it, run the pipeline once; otherwise declare it as that column's "field", and erase again`,
+      })),
+    ...(lake.unreadable ?? []).map(({ table, problem }) => ({
+      table,
+      why: `not searched, because ${problem}. Repair or drop the unreadable table and erase again, or erase the person with the engine that writes it`,
+    })),
+    ...(lake.possibleRows ?? [])
+      .filter(({ withAddress }) => withAddress)
+      .map((found) => ({
+        table: found.table,
+        why: `${possibleRowsText(found)}. Remove them in the source and with \`lastro table delete ${found.table} --where …\`, and repeat this command. ${orOthers(found.table)}`,
+      })),
+    ...(lake.codeRows ?? []).map((found) => ({
+      table: found.table,
+      why: `${codeRowsText(found)}. ${orOthers(found.table)}`,
+    })),
+  ];
+};
 
 export const documentsPlace = 'store mandates/documents/';
 
 type Exports = Pick<LakeErasure, 'exported'>;
 
-/** Whether the rows are Lastro's own copies of orders, which stay and go with those orders. */
-export const followsOrders = ({ table, ground }: LakeRemainder, { exported }: Exports): boolean =>
-  (exported.includes(table) || table === archivedOrdersTable) && ground !== 'pinned';
+const decisionsTable = 'gold.decisoes_credito';
+
+/** Whether the rows are Lastro's own copies of orders or credit decisions, which stay and go with those. */
+export const isOwnCopy = ({ table, ground }: LakeRemainder, { exported }: Exports): boolean =>
+  (exported.includes(table) || table === archivedOrdersTable || table === decisionsTable) &&
+  ground !== 'pinned';
 
 const keepingGrounds: readonly LakeRemainder['ground'][] = ['retention', 'legal_hold', 'shared', 'dropped'];
 
 export const isLeftToDo = (remainder: LakeRemainder, lake: Exports): boolean =>
-  !keepingGrounds.includes(remainder.ground) && !followsOrders(remainder, lake);
+  !keepingGrounds.includes(remainder.ground) && !isOwnCopy(remainder, lake);
 
 export const derivedText = (tables: readonly string[]): string =>
   `derived from the kept rows of ${tables.join(' and ')}`;
@@ -80,7 +98,8 @@ const undeclaredReason = (remainder: LakeRemainder, lake: Exports): string => {
   if (rows === 0) return 'it is built from rows that no declaration lets Lastro erase';
 
   const found = columns.length > 0 ? `the CPF is in ${columns.join(', ')}` : 'it has a code of the person';
-  if (!followsOrders(remainder, lake)) return `${found}, and no declaration lets these rows be erased`;
+  if (!isOwnCopy(remainder, lake)) return `${found}, and no declaration lets these rows be erased`;
+  if (table === decisionsTable) return `${found}, in credit decisions that were kept`;
   return `${found}, in ${table === archivedOrdersTable ? 'archived orders' : 'orders'} that were kept`;
 };
 
@@ -90,10 +109,11 @@ const unpinAdvice = (ref: string | null): string => {
 };
 
 export const lakeReason = (remainder: LakeRemainder, lake: Exports): string => {
-  const { ground, columns, until, ref, table } = remainder;
+  const { ground, columns, until, ref, table, doubt } = remainder;
 
   return {
     undeclared: undeclaredReason(remainder, lake),
+    undecided: `not erased: ${doubt}. Then erase again`,
     retention: retentionReason(remainder),
     shared: `the code in ${columns.join(', ')} also belongs to somebody else`,
     legal_hold: 'a legal hold',
@@ -190,10 +210,14 @@ export const leftoversOf = ({
         why: lakeReason(each, lake),
         ...(isLeftToDo(each, lake) && { needsAction: true }),
       })),
-      ...lake.unsearched.filter(({ needsPath }) => needsPath).map(unsearchedBronze),
-      ...(lake.unreadable ?? []).map(unreadableTable),
+      ...unsettledTables(lake).map(({ table, why }) => ({
+        place: `lake ${table}`,
+        rows: null,
+        why,
+        needsAction: true,
+      })),
       ...decisions.map(({ rows }) => ({
-        place: 'lake gold.decisoes_credito',
+        place: `lake ${decisionsTable}`,
         rows,
         why: 'a copy of the credit decisions, which goes when they do',
       })),

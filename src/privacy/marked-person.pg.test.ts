@@ -1,10 +1,11 @@
 // @module-tag slow
+
 import { hash } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { memoryOrders } from '../../test/archive/memory-orders.ts';
-import { openTestArchive, order } from '../../test/archive/test-archive.ts';
+import { endRetention, openTestArchive, order } from '../../test/archive/test-archive.ts';
 import {
   cnpj,
   dotted,
@@ -15,6 +16,7 @@ import {
   osvaldo,
 } from '../../test/erasure/erasure-desk.ts';
 import { eventually } from '../../test/services/builders/desk.ts';
+import { cpfNumber } from '../../test/services/builders/document-numbers.ts';
 import { ingestEvents } from '../../test/services/builders/ingest-events.ts';
 import { pdfOf } from '../../test/services/builders/mandates.ts';
 import {
@@ -187,6 +189,7 @@ const fillArchive = async (): Promise<void> => {
   ]);
   const archive = await openTestArchive(desk.db, orders, pipelines.lake.store);
   await archive.run({ journal: openJournal(desk.parts.config, desk.db, pipelines.lake.store) });
+  await endRetention(desk.db, 'CRD01');
   await archive.close();
 };
 
@@ -260,7 +263,7 @@ describe('erasing a person whose data is in every subsystem', () => {
   });
 
   it("erasure lists orders that contain the person's CPF only in evidence, or with punctuation in metadata", async () => {
-    expect(await desk.erase(zenaide)).toMatchObject({ exitCode: 1, desk: { kept: [{ orderId: orderKey }] } });
+    expect(await desk.erase(zenaide)).toMatchObject({ exitCode: 0, desk: { kept: [{ orderId: orderKey }] } });
     const other = await desk.orderFor(cnpj, { metadata: { contato: '930.003.444-89' } });
     expect((await desk.erase('93000344489')).desk.kept).toMatchObject([{ orderId: other.orderKey }]);
   });
@@ -332,4 +335,51 @@ it("`access explain` shows why a SQL model's column is masked", async () => {
   expect(await desk.run(access, 'access', 'explain', '--table', 'gold.rendas')).toContain(
     'titular masked: a copy of silver.clientes.cpf',
   );
+});
+
+it("with no option but `cpf:delete`, she stays out of tomorrow's changed extracts, until she signs a new contract", async () => {
+  const her = cpfNumber(61);
+  const extracts = (day: number): Record<string, string> => ({
+    'dia.clientes': `cpf,nome,email,limite\n${her},Iracema Tavares,iracema@t.example,${day}00\n${osvaldo},Osvaldo,o@t.example,${day}\n`,
+    'dia.saldos': `cpf,dia,saldo\n${dotted(her)},2027-01-0${day},${day}\n${osvaldo},2027-01-0${day},1\n`,
+    'dia.contratos': `contrato,cpf,saldo\nC1,${her},${day}\nC2,${osvaldo},${day}\n`,
+  });
+  const keys: Record<string, string[]> = {
+    'dia.clientes': ['--key', 'cpf'],
+    'dia.contratos': ['--key', 'contrato'],
+  };
+  const deliver = async (day: number): Promise<void> => {
+    for (const [table, text] of Object.entries(extracts(day))) {
+      await desk.loadCsv(
+        table,
+        text,
+        ...(keys[table] ?? []),
+        ...(day === 1 ? ['--personal', 'cpf:delete'] : []),
+      );
+    }
+  };
+  const receipt = async () => JSON.parse(await desk.lastro('report', 'erasure', 'LGPD-1', '--cpf', her));
+
+  await deliver(1);
+  expect(await desk.erase(her)).toMatchObject({ exitCode: 0, remaining: [] });
+  await deliver(2);
+
+  const { rows } = await desk.db.query<{ key: string }>(
+    'SELECT folder || name AS key FROM lake_unreferenced_files',
+  );
+  for (const { key } of rows) await desk.parts.store.store.remove(key);
+  expect(await desk.placesWith([her, dotted(her), 'Iracema', 'iracema@'])).toEqual([]);
+  expect(await pipelines.rows('dia.clientes', 'nome, limite::INT AS limite')).toEqual([
+    { nome: 'Osvaldo', limite: 2 },
+  ]);
+  expect(await receipt()).toMatchObject({ isComplete: true, leftOut: 3 });
+
+  const { notices } = await desk.loadCsv(
+    'dia.contratos',
+    `contrato,cpf,saldo\nC3,${her},9\n`,
+    '--key',
+    'contrato',
+  );
+  expect(notices.join()).toContain('accepted as new');
+  expect(await pipelines.rows('dia.contratos', 'contrato')).toEqual([{ contrato: 'C2' }, { contrato: 'C3' }]);
 });

@@ -121,7 +121,7 @@ describe('retention', () => {
   beforeAll(() => store(her, him));
   afterEach(async () => {
     await desk.db.query('DELETE FROM envelopes WHERE requisitante_id = $1', [cnpj]);
-    await lastro('retention', 'JUR01', '--period', 'none');
+    await lastro('retention', 'JUR01', '--period', 'none', '--confirm', '0');
     await setEvidenceDays();
   });
 
@@ -149,8 +149,10 @@ describe('retention', () => {
     await lastro('archive', 'area', 'JUR01', '--retention-months', '240');
     expect((await retainedUntil()) - stored).toBeGreaterThanOrEqual(10);
 
-    await lastro('archive', 'area', 'JUR01', '--retention-months', '60');
-    expect(await retainedUntil()).toBe(stored);
+    await expect(lastro('archive', 'area', 'JUR01', '--retention-months', '60')).rejects.toThrow(
+      'lastro retention JUR01',
+    );
+    expect((await retainedUntil()) - stored).toBeGreaterThanOrEqual(10);
   });
 
   it('a shorter period deletes nothing until its count is confirmed, and gives way to a later, longer setting', async () => {
@@ -237,7 +239,7 @@ describe('legal holds', () => {
 
     await expect(lastro('hold', 'JUR01', '--reason', 'Processo 7')).rejects.toThrow('an area takes one hold');
     expect(await desk.erase(her.cpf)).toMatchObject({
-      exitCode: 1,
+      exitCode: 0,
       holds: [{ id: 'JUR01', kept: [{ id: cnpj }, { id: 'credito.parcelas' }] }],
     });
     expect(await desk.placesWith([her.cpf])).toEqual(before);

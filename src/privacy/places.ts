@@ -58,10 +58,10 @@ const archive = {
       },
     };
   },
-  erase: ({ context, client, cpf, reference, dryRun, requireRetention }) =>
+  erase: ({ context, client, cpf, reference, dryRun }) =>
     eraseArchived(
       context,
-      { client, mention: [cpf], reference, dryRun, requireRetention, isPartial: true },
+      { client, mention: [cpf], reference, dryRun, isPartial: true },
       reportsThatMayContain,
     ),
 } satisfies PlaceIn<'archive'>;
@@ -140,12 +140,13 @@ const aboutPeople = async (): Promise<(table: string) => boolean> => {
   return (table) => !impersonal.includes(table);
 };
 
-type Possible = Pick<LakeErasure, 'possibleRows'>;
+type Doubtful = Pick<LakeErasure, 'possibleRows' | 'codeRows'>;
 
 /** Drops the matches in public data, where a town may have the person's name. */
-const possibleAmong = (found: Possible, mayBePersonal: (table: string) => boolean): Possible => {
+const doubtfulAmong = (found: Doubtful, mayBePersonal: (table: string) => boolean): Doubtful => {
   const possibleRows = found.possibleRows?.filter(({ table }) => mayBePersonal(table)) ?? [];
-  return possibleRows.length > 0 ? { possibleRows } : {};
+  const codeRows = found.codeRows?.filter(({ table }) => mayBePersonal(table)) ?? [];
+  return { ...(possibleRows.length > 0 && { possibleRows }), ...(codeRows.length > 0 && { codeRows }) };
 };
 
 const lake = {
@@ -179,12 +180,12 @@ const lake = {
       unsearched: found.unsearched.filter(({ table }) => mayBePersonal(table)),
       ...(found.unreadable && { unreadable: found.unreadable }),
       sharedCodes: found.sharedCodes,
-      ...possibleAmong(found, mayBePersonal),
+      ...doubtfulAmong(found, mayBePersonal),
     };
   },
   erase: async ({ config, db, lake, ...request }) => {
     const captures = (await loadPipelines()).captureIndex(db);
-    const { possibleRows, ...erased } = await withLakeDeps({ config, pool: db, lake }, (deps) =>
+    const { possibleRows, codeRows, ...erased } = await withLakeDeps({ config, pool: db, lake }, (deps) =>
       eraseFromLake(deps, {
         ...request,
         captures,
@@ -195,7 +196,7 @@ const lake = {
     const mayBePersonal = await aboutPeople();
     const tables = {
       ...erased,
-      ...possibleAmong({ possibleRows }, mayBePersonal),
+      ...doubtfulAmong({ possibleRows, codeRows }, mayBePersonal),
       unlinked: erased.unlinked.filter(mayBePersonal),
       unsearched: erased.unsearched.filter(({ table }) => mayBePersonal(table)),
     };

@@ -167,7 +167,3 @@ Exit codes: 0 success, 1 a shorter period needs --confirm, 2 invalid usage.`,
 /** Looks a person up for a search of the audit trail. */
 export const findAudited: typeof import('./access/answer.ts').findAudited = async (...args) =>
   (await import('./access/answer.ts')).findAudited(...args);
-
-/** Lists the places that have personal data. */
-export const readInventory: typeof import('./stages.ts').readInventory = async (deps) =>
-  (await import('./stages.ts')).readInventory(deps);

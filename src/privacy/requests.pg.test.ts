@@ -72,9 +72,10 @@ describe('a legal hold by contract number', () => {
   });
 
   it('says which holds match nothing, also in the list', async () => {
-    expect(await desk.lastro('hold', 'CCB-770', '--kind', 'order', '--reason', 'Processo 2')).toMatch(
-      /matches nothing.*It is a contract number/,
+    await expect(desk.lastro('hold', 'CCB-770', '--kind', 'order', '--reason', 'Processo 2')).rejects.toThrow(
+      'contract number',
     );
+    await desk.lastro('hold', 'PED-9', '--kind', 'order', '--reason', 'Processo 2');
     await desk.lastro('hold', 'CCB-9', '--kind', 'contract', '--reason', 'Processo 3');
     await desk.lastro('hold', cnpjNumber(59), '--reason', 'Processo 4');
     await desk.lastro('hold', 'CCB-770', '--reason', 'Processo 2');
@@ -82,10 +83,10 @@ describe('a legal hold by contract number', () => {
     expect(JSON.parse(await desk.lastro('hold', '--json')).holds).toMatchObject([
       { kind: 'order', matchesNothing: true },
       { kind: 'contract', matchesNothing: true },
-      { kind: 'company', matchesNothing: true },
+      { kind: 'company', matchesNothing: false },
       { kind: 'contract', subject: 'CCB-770', matchesNothing: false },
     ]);
-    expect((await desk.lastro('hold')).match(/matches no/g)).toHaveLength(3);
+    expect((await desk.lastro('hold')).match(/matches no/g)).toHaveLength(2);
   });
 
   it('lists the holds although the object store cannot be opened', async () => {
@@ -103,47 +104,34 @@ describe('a legal hold by contract number', () => {
   });
 });
 
-it('--require-retention stops an erasure in an area without a period, which otherwise warns', async () => {
-  const cpf = cpfNumber(53);
-  await archive('dyn-4', cpf, 'CCB-4');
-  await desk.loadCsv('crm.visitas', `cpf\n${cpf}\n`, '--personal', 'cpf:delete');
-  const before = await desk.placesWith([cpf]);
-
-  const erase = ['erase', cpf, '--reference', 'LGPD-53'];
-  await expect(desk.attempt([...erase, '--require-retention'])).rejects.toThrow(
-    /nothing was changed.*area CRD01 has no retention period/s,
-  );
-  expect(await desk.placesWith([cpf])).toEqual(before);
-  await expect(desk.lastro('suppression', 'LGPD-53')).rejects.toThrow('no erasure matches');
-
-  expect((await desk.attempt(erase)).stdout).toContain('area CRD01 has no retention period');
-});
-
-it('an erasure names the tables keyed by CPF, and a person who is stored again raises an alert and appears in the receipt', async () => {
+it('a table keyed by CPF keeps her out, and a record that is stored again raises an alert and appears in the receipt', async () => {
   const cpf = cpfNumber(54);
-  const load = (day: number) =>
-    desk.loadCsv('crm.clientes', `cpf,extraido\n${cpf},${day}\n`, '--key', 'cpf', '--personal', 'cpf:delete');
+  const load = async (table: string, key: string, n: number): Promise<string> => {
+    const flags = ['--key', key, '--personal', 'cpf:delete'];
+    return (await desk.loadCsv(table, `cpf,n\n${cpf},${n}\n`, ...flags)).notices.join();
+  };
   const erase = (...flags: string[]) => desk.lastro('erase', cpf, '--reference', 'LGPD-54', ...flags);
   const metrics = new Registry();
   watchStoredAgain({ db: desk.db, metrics, log: desk.parts.log });
   const fires = async (): Promise<boolean> => (await metrics.metrics()).includes('{reference="LGPD-54"} 1');
 
-  await load(1);
-  expect(await erase('--dry-run')).toMatch(/the key of crm.clientes has the CPF.*add --block/);
-  expect(await erase()).toMatch(/the key of crm.clientes has the CPF.*with --block/);
+  await load('crm.clientes', 'cpf', 1);
+  await load('crm.contratos', 'n', 1);
+  await erase();
+  expect(await load('crm.clientes', 'cpf', 2)).toContain('1 record left out');
   expect(await fires()).toBe(false);
 
-  await load(2);
+  await load('crm.contratos', 'n', 2);
   expect(await fires()).toBe(true);
-  expect(await receiptText('LGPD-54')).toContain('gravados de novo: tabela crm.clientes');
+  expect(await receiptText('LGPD-54')).toContain('gravados de novo: tabela crm.contratos');
 
-  expect(await erase('--block')).not.toContain('the key of');
-  await load(3);
+  await erase('--block');
+  await load('crm.contratos', 'n', 3);
   expect(await fires()).toBe(false);
   expect(await receiptText('LGPD-54')).not.toContain('gravados de novo');
 
   await desk.lastro('suppression', 'LGPD-54', '--unblock');
-  await load(4);
+  expect(await load('crm.clientes', 'cpf', 4)).toContain('accepted as new');
   expect(await fires()).toBe(false);
 });
 
@@ -155,12 +143,12 @@ describe('an access answer', () => {
     await desk.loadCsv('credito.propostas', `cpf,renda\n${cpf},4200\n`);
     const { stderr, exitCode } = await desk.attempt(subject);
 
-    expect(exitCode).toBe(0);
+    expect(exitCode).toBe(1);
     expect(stderr).toMatch(
       /^to do: credito.propostas: the answer lacks the values of 1 row.*--personal cpf:delete/m,
     );
-    expect(stderr).toMatch(/^to do: credito.propostas: .*Base legal/m);
-    expect(stderr).toMatch(/^to do: BANK_NAME/m);
+    expect(stderr).toMatch(/^check: credito.propostas: .*Base legal/m);
+    expect(stderr).toMatch(/^check: BANK_NAME/m);
 
     const stranger = subject.with(2, cpfNumber(56));
     expect((await desk.attempt(stranger, { BANK_NAME: 'Banco Araçá' })).stderr).toBe('');

@@ -21,7 +21,7 @@ export type ErasureResult = Leftovers & {
   /** Set if DynamoDB was scanned for unarchived orders, and no item was left in doubt. */
   readonly wereUnarchivedOrdersSearched?: boolean;
   /**
-   * The table of unarchived orders, if it could not be read, or has incomplete items that may be the person's. That is a
+   * The table of unarchived orders, if it has incomplete items that may be the person's. That is a
    * doubt, and does not count as remaining data.
    */
   readonly unsearchedOrders?: { readonly place: string; readonly why: string };

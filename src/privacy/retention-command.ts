@@ -12,6 +12,7 @@ import {
   deskEvidenceDays,
   monthsText,
   readRetention,
+  shortensPeriod,
 } from '../platform/privacy/retention.ts';
 import { counted } from '../shared/wording/counted.ts';
 import { configuredPeriods, loadRetentionCommands } from '../tables/tables.ts';
@@ -50,7 +51,7 @@ export const deskPeriodText = (area: AreaRetention): string => {
 /** Says how long an area's archived DynamoDB orders are kept. */
 export const archivePeriodText = ({ months }: AreaRetention): string =>
   months === null
-    ? 'no period: they stay until they are erased'
+    ? 'no period: none expires, and an erasure keeps them as long as desk orders'
     : `${monthsText(months)} after the last update`;
 
 const areaText = (area: AreaRetention): string =>
@@ -72,7 +73,8 @@ const setPeriod = async (context: CliContext, areaId: string, period: string, op
 
   const now = new Date();
   const effect = await retentionEffect(db, { areaId, months, now });
-  const isAgreed = effect.shorter === 0 || effect.due <= (options.confirm ?? -1);
+  const isShorter = effect.shorter > 0 || shortensPeriod((await readRetention(db, areaId))[0], months);
+  const isAgreed = !isShorter || effect.due <= (options.confirm ?? -1);
   const changed = isAgreed && !options.dryRun;
   if (changed) {
     const change = { retentionMonths: months, appliesToDesk: true };

@@ -45,7 +45,7 @@ const collect = async (
 /** Everything that is held on a person. */
 export type Holdings = Merged<Result<AnyPlace, 'find'>>;
 
-/** Searches every place for a person. If one cannot be read the search fails, since a gap would read as no data. */
+/** Searches every place for a person. If one cannot be read the search fails, since a gap would read as no data. The lake names its unreadable tables instead. */
 export const findPerson = (search: Search): Promise<Holdings> =>
   collect((place, earlier) => place.find(search, earlier)) as Promise<Holdings>;
 

@@ -2,12 +2,10 @@
 
 import type { LakeRemainder } from '../lake/lake.ts';
 import { counted } from '../shared/wording/counted.ts';
-import { derivedText, isLeftToDo, lakeReason } from './leftovers.ts';
+import { derivedText, isLeftToDo, lakeReason, unsettledTables } from './leftovers.ts';
 import { type KeptByHold, keptRecords } from './receipt/outcome.ts';
 import type { ErasureResult } from './result.ts';
-
-/** `place` is a lake table's name, or a kind of record with its id, such as `publication bi`. */
-export type SummaryLine = { readonly place: string; readonly text: string };
+import type { SummaryLine } from './summary-line.ts';
 
 /** Each list has at most one line for a place. */
 export type Summary = Readonly<Record<'erased' | 'kept' | 'toDo', readonly SummaryLine[]>>;
@@ -164,6 +162,7 @@ function* inLake(erasure: Erasure): Generator<Entry> {
 
     yield [isLeftToDo(each, lake) ? 'toDo' : 'kept', each.table, remainderText(erasure, each)];
   }
+  for (const { table, why } of unsettledTables(lake)) yield ['toDo', table, why];
   for (const { table, column, code, rows } of lake.sharedCodes) {
     yield [
       'kept',
@@ -191,9 +190,7 @@ function* elsewhere({ remaining, lake, holds }: Erasure): Generator<Entry> {
 
   for (const { place, why, needsAction } of others) {
     const isListed = lake.remaining.some((each) => place === `lake ${each.table}`);
-    const needsPath = lake.unsearched.some((each) => each.needsPath && place === `lake ${each.table}`);
-    if (!isListed || (needsPath && needsAction))
-      yield [needsAction ? 'toDo' : 'kept', place.replace(/^lake /, ''), why];
+    if (!isListed) yield [needsAction ? 'toDo' : 'kept', place.replace(/^lake /, ''), why];
   }
 
   for (const hold of holds.filter(({ kept }) => kept.length === 0)) {

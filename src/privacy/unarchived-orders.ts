@@ -1,5 +1,6 @@
-import { isClient, openCurrentOrders, type SkippedItem } from '../archive/archive.ts';
+import { hasUnreadTable, isClient, openCurrentOrders, type SkippedItem } from '../archive/archive.ts';
 import type { Config } from '../platform/config.ts';
+import type { Db } from '../platform/postgres/pool.ts';
 import { messageOf } from '../shared/errors.ts';
 import { maskText } from '../shared/mask.ts';
 import { counted } from '../shared/wording/counted.ts';
@@ -9,6 +10,12 @@ export const dynamoDbPlace = 'DynamoDB table ';
 
 /** Access requests and erasures search DynamoDB if reports do. */
 export const searchesDynamoDb = (config: Config): boolean => config.REPORT_CURRENT_ORDERS === 'dynamodb';
+
+/** Says why a search is incomplete, if the bank has a DynamoDB table of orders and has turned off reading it. */
+export const unreadOrdersText = async (db: Db, config: Config): Promise<string | undefined> =>
+  config.REPORT_CURRENT_ORDERS === 'off' && (await hasUnreadTable(db, config))
+    ? 'its unarchived orders were not searched, because REPORT_CURRENT_ORDERS is off; repeat this command with REPORT_CURRENT_ORDERS=dynamodb'
+    : undefined;
 
 type Search = {
   /** The person's CPF and client id. */
@@ -67,12 +74,16 @@ export const incompleteItemsText = (count: number, keys: readonly string[]): str
 
 /** Lists the person's orders that are only in DynamoDB. They belong to the order service, so Lastro changes none. */
 export const unarchivedLeftovers = async (
-  config: Config,
+  { db, config }: { readonly db: Db; readonly config: Config },
   search: Search,
 ): Promise<Pick<ErasureResult, 'remaining' | 'unsearchedOrders' | 'wereUnarchivedOrdersSearched'>> => {
-  if (!searchesDynamoDb(config)) return { remaining: [] };
-
   const place = dynamoDbPlace + config.LASTRO_ORDERS_TABLE;
+  const toDo = (why: string) => ({ remaining: [{ place, rows: null, why, needsAction: true }] });
+  if (!searchesDynamoDb(config)) {
+    const unread = await unreadOrdersText(db, config);
+    return unread === undefined ? { remaining: [] } : toDo(unread);
+  }
+
   try {
     const { orderIds, doubtfulKeys } = await findOrders(config, search);
     const coverage =
@@ -93,6 +104,6 @@ export const unarchivedLeftovers = async (
   } catch (error) {
     search.signal.throwIfAborted();
     const why = `its unarchived orders could not be searched; erase again once it can be read: ${maskText(messageOf(error))}`;
-    return { remaining: [], unsearchedOrders: { place, why } };
+    return toDo(why);
   }
 };

@@ -16,36 +16,35 @@ const tableText = ({
   declared,
   possibleLinks: [link],
 }: UnsearchedTable): string => {
-  const columns = declared.join(' or ');
-  const problem =
-    empty === rows
-      ? `no CPF or code at all in ${columns}, so Lastro cannot tell whose they are`
-      : `no CPF, and no code with a known owner, in ${columns}${empty > 0 ? ` (empty or anonymised in ${empty})` : ''}`;
-  const reason = declared.length > 0 ? `: ${problem}` : '';
+  const emptied = empty > 0 ? ` (empty or anonymised in ${empty})` : '';
+  const reason = `: no CPF, and no code with a known owner, in ${declared.join(' or ')}${emptied}`;
   const advice = link
     ? `. If ${link.column} says whose they are, declare it, ${declarationText(link, isScores)}, and repeat this command`
     : '';
   return `${table} (${counted(rows, 'row')})${reason}${advice}`;
 };
 
-/**
- * Describes the tables that were not fully searched. A table is named if it declares identifying columns, or has a
- * column that might link to the person. The other tables are only counted.
- */
-export const unsearchedText = (tables: readonly UnsearchedTable[]): string[] => {
-  const named = tables.filter(({ declared, possibleLinks }) => declared.length + possibleLinks.length > 0);
-  const others = tables.length - named.length;
-  const rest = `${counted(others, named.length > 0 ? 'other table' : 'table')} with no CPF and no column named like a key of the person; \`lastro erase CPF --dry-run --json\` lists all`;
+/** Describes the tables that have CPFs or codes whose owner is unknown, which suggests a broken link. */
+export const unattributedText = (tables: readonly UnsearchedTable[]): string[] =>
+  tables
+    .filter(({ declared, rows, empty }) => declared.length > 0 && rows > empty)
+    .map((table) => `not searched: ${tableText(table)}`);
 
-  return [...named.map(tableText), ...(others > 0 ? [rest] : [])].map((line) => `not searched: ${line}`);
-};
+/** Describes rows that have one of the person's codes in a column without a link, and how to declare it. */
+export const codeRowsText = ({
+  rows,
+  link,
+  isScores,
+}: NonNullable<LakeErasure['codeRows']>[number]): string =>
+  `${counted(rows, 'row')} with one of the person's codes in ${link.column}, which declares no link. Declare it, ${declarationText(link, isScores)}, and repeat this command`;
 
 /** Describes rows that have only the person's name or e-mail address. */
 export const possibleRowsText = ({
   rows,
   columns,
+  withAddress,
 }: NonNullable<LakeErasure['possibleRows']>[number]): string =>
-  `${counted(rows, 'row')} with the person's name or e-mail address in ${columns.join(', ')}, but no CPF or known code`;
+  `${counted(rows, 'row')} with the person's ${withAddress ? 'name or e-mail address' : 'name'} in ${columns.join(', ')}, but no CPF or known code`;
 
 export const sharedCodesText = (codes: LakeErasure['sharedCodes']): string[] =>
   codes.map(

@@ -18,13 +18,11 @@ const answer = (cpf: string) => site.attempt('report', 'subject', cpf, '--purpos
 
 it("the advice for a spouse's CPF leaves the customer's data in place when the spouse is erased", async () => {
   const advised = 'cpf_conjuge:anonymise:with=none';
-  const notices = await site.load('t.casal', couple, ...own);
+  await site.load('t.casal', couple, ...own);
   const { stderr } = await answer(spouse);
 
-  for (const advice of [notices, stderr]) {
-    expect(advice).toContain(`--personal ${advised}`);
-    expect(advice).not.toContain(':delete');
-  }
+  expect(stderr).toContain(`--personal ${advised}`);
+  expect(stderr).not.toContain(':delete');
 
   // Without `with=none`, the only declared CPF would own every personal column.
   await site.load('t.masked', couple, '--personal', `cpf,nome:hidden,${advised}`);
@@ -34,23 +32,27 @@ it("the advice for a spouse's CPF leaves the customer's data in place when the s
   ]);
 });
 
-it('warns at the declaration and at the erasure if either of two people deletes their common row', async () => {
+it("refuses a declaration by which either of two people deletes their row, and the policy file's deletes nothing", async () => {
   const rows = [...couple, `2,${rita},Rita Sales,rita@correio.example,`];
-  const both = ['--key', 'cod', '--personal', 'cpf:delete,cpf_conjuge:delete'];
-  const warning = 'cpf and cpf_conjuge each declare delete';
+  const doubt = 'cpf and cpf_conjuge each declare delete';
+  const file = await site.file('casal.csv', rows.join('\n'));
+  const both = ['--table', 't.casal', '--personal', 'cpf:delete,cpf_conjuge:delete'];
+  expect((await site.attempt('load', file, ...both)).error).toContain(doubt);
 
-  expect(await site.load('t.casal', rows, ...both)).toContain(warning);
-  expect(await site.load('t.casal', rows, ...both)).not.toContain(warning);
-  expect((await erase(rita, '--dry-run')).stdout).not.toContain(warning);
+  const personal = { cpf: { erase: 'delete' }, cpf_conjuge: { erase: 'delete' } };
+  const tables = { '*': { about: '' }, 't.casal': { about: '', personal } };
+  site.env['LAKE_POLICIES'] = await site.file('policies.json', JSON.stringify({ purposes: {}, tables }));
+  await site.load('t.casal', rows);
 
-  for (const flags of [['--dry-run'], []]) {
-    const { stdout, exitCode } = await erase(spouse, ...flags);
-    expect(stdout).toMatch(new RegExp(`^check: t.casal loses 1 row .*somebody else.*${warning}`, 'm'));
-    expect(exitCode).toBe(0);
-  }
+  expect(await erase(rita)).toMatchObject({ exitCode: 0 });
+  expect(await erase(spouse)).toMatchObject({
+    stdout: expect.stringMatching(`to do:\n  t.casal: .*${doubt}`),
+    exitCode: 1,
+  });
+  expect(await site.lines('SELECT cod FROM t.casal')).toEqual(['1']);
 });
 
-it("lists, and never deletes, a row without a CPF that has the person's name or e-mail address", async () => {
+it("lists as to do, and never deletes, a row without a CPF that has the person's e-mail address", async () => {
   const leads = [
     'id,nome,email,cpf',
     `1,Helena Conceição,helena@aurora.example,${helena}`,
@@ -68,10 +70,17 @@ it("lists, and never deletes, a row without a CPF that has the person's name or 
   expect((await erase(spouse, '--dry-run')).stdout).not.toContain('check:');
 
   const { stdout, exitCode } = await erase(helena);
-  expect(stdout).toContain(`check: ${found('t.leads', '2 rows', 'nome, email')}`);
-  expect(stdout).toContain(`check: ${found('t.boletim', '1 row', 'e_mail')}`);
-  expect(exitCode).toBe(0);
+  expect(stdout).toContain(`\n  ${found('t.leads', '2 rows', 'nome, email')}`);
+  expect(stdout).toContain(`\n  ${found('t.boletim', '1 row', 'e_mail')}`);
+  expect(exitCode).toBe(1);
   expect(await site.lines('SELECT id FROM t.leads')).toEqual(['2', '3', '4', '5']);
+
+  // Her own row is gone, but her address stays to do until its rows are.
+  await site.lastro('table', 'delete', 't.leads', '--where', 'id = 2');
+  expect(await erase(helena)).toMatchObject({
+    stdout: expect.stringContaining('to do:\n  t.boletim'),
+    exitCode: 1,
+  });
 });
 
 it('names the columns that an access answer leaves out until `with` says whose they are', async () => {

@@ -57,7 +57,7 @@ export const declaredWords = (
     ...columns
       .flatMap(({ retain }) => retain ?? [])
       .map(
-        ({ days, from, linked }) =>
+        ({ days, from, linked = true }) =>
           `No mínimo ${quantity(days, 'dia')} após ${from}${linked ? ', com os registros vinculados' : ''}`,
       ),
     ...keptWith.map((other) => `No mínimo o prazo dos registros vinculados em ${other}`),

@@ -1,4 +1,11 @@
-import { exportedOrderTables, type LakeErasure, lockReceipts, mayHaveRead } from '../lake/lake.ts';
+import {
+  exportedOrderTables,
+  findReadableTable,
+  type LakeErasure,
+  lockReceipts,
+  mayHaveRead,
+  withoutToDoSql,
+} from '../lake/lake.ts';
 import type { Db, Tx } from '../platform/postgres/pool.ts';
 import { type Plan, type PlanDeps, planPublication } from './plan.ts';
 import { listPublications, type StoredPublication, type TableCopy } from './publications.ts';
@@ -29,7 +36,7 @@ async function* publishedCopies(
   deps: PlanDeps,
 ): AsyncGenerator<{ publication: StoredPublication; plan: Plan; tables: string[] }> {
   for (const publication of await listPublications(deps.db)) {
-    const plan = await planPublication(deps, publication);
+    const plan = await planPublication(deps, publication, findReadableTable);
     yield { publication, plan, tables: tablesBehind(publication, plan) };
   }
 }
@@ -129,14 +136,24 @@ export const erasuresInLake = async (db: Db, name: string): Promise<PendingErasu
 };
 
 /**
- * Takes a publication off what remains in these people's receipts, unless it still awaits a refresh or copies a table
- * in which the person stays.
+ * Takes a refreshed publication off what is to do in these people's receipts, unless it copies a table that is itself to
+ * do. It stays among what remains while it copies a table in which the person stays.
  */
 export const completeReceipts = async (
   db: Db,
   { name, tables }: Pick<PublishedTables, 'name' | 'tables'>,
   personIds: readonly string[],
 ): Promise<void> => {
+  await db.query(
+    `WITH refreshed AS (
+       UPDATE erasure_receipts r SET outcome = ${withoutToDoSql('$2')}
+       WHERE person_ids && $4 AND outcome->'toDo' @> jsonb_build_array(jsonb_build_object('place', $2::text))
+         AND NOT jsonb_path_query_array(outcome, '$.toDo[*].place') ?| $3
+         AND NOT EXISTS (SELECT FROM publication_erasures WHERE name = $1 AND person_id = ANY (r.person_ids))
+       RETURNING *)
+     INSERT INTO journal_entries (kind, body) SELECT 'privacy.receipt', to_jsonb(refreshed) FROM refreshed`,
+    [name, `publication ${name}`, tables, personIds],
+  );
   await db.query(
     `WITH completed AS (
        UPDATE erasure_receipts r SET outcome = jsonb_set(outcome, '{remaining}', (outcome->'remaining') - $2::text)

@@ -11,10 +11,11 @@ import {
   ownerProperty,
   owningPipeline,
   type Policies,
-  policyOfTable,
   pseudonymColumns,
   pseudonymKey,
+  readerPolicy,
   savedResultOwner,
+  type Table,
   tablesOfView,
   transformOwner,
 } from '../lake/lake.ts';
@@ -114,8 +115,15 @@ const whyWithheld = (
   return obstacles.join('; ') || null;
 };
 
+type TableFinder = (lake: Lake, name: string) => Promise<Table | null>;
+
 const planTable = async (
-  { lake, policies, reader }: Omit<Plan, 'tables'> & { readonly lake: Lake },
+  {
+    lake,
+    policies,
+    reader,
+    find,
+  }: Omit<Plan, 'tables'> & { readonly lake: Lake; readonly find: TableFinder },
   publication: Publication,
   source: string,
   view: LakeView | undefined,
@@ -123,8 +131,8 @@ const planTable = async (
   const names = view ? [...new Set(tablesOfView(view))] : [source];
   const tables: GovernedTable[] = [];
   for (const name of names) {
-    const table = await findTable(lake, name);
-    if (table) tables.push({ name, table, policy: await policyOfTable(lake, policies, table) });
+    const table = await find(lake, name);
+    if (table) tables.push({ name, table, policy: await readerPolicy(lake, policies, table) });
   }
 
   const withheld = whyWithheld(reader, names, tables);
@@ -171,10 +179,11 @@ const planTable = async (
   };
 };
 
-/** Decides what a publication's copy should hold, from the lake's metadata alone. */
+/** Decides what a publication's copy should hold. */
 export const planPublication = async (
   { db, lake, config }: PlanDeps,
   publication: Publication,
+  find: TableFinder = findTable,
 ): Promise<Plan> => {
   const policies = await configuredPolicies(config, db);
   const reader = await readerOf(db, publication);
@@ -183,7 +192,7 @@ export const planPublication = async (
   const tables: PlannedTable[] = [];
   for (const source of publication.tables) {
     const view = views.find(({ name }) => name === source);
-    tables.push(await planTable({ lake, policies, reader }, publication, source, view));
+    tables.push(await planTable({ lake, policies, reader, find }, publication, source, view));
   }
   return { reader, policies, tables };
 };

@@ -11,7 +11,6 @@ import { openPublishing, type Publishing } from '../../test/services/builders/pu
 import { currentArchivedOrders } from '../archive/table/current-view.ts';
 import { archivedOrdersDefinition, archivedOrdersTable } from '../archive/table/schema.ts';
 import { register as access } from '../entry/commands/access.ts';
-import { checkPersonalData } from '../entry/doctor/privacy-checks.ts';
 import { deskViews } from '../insights/views.ts';
 import {
   changeSchema,
@@ -311,12 +310,12 @@ describe('erasure', () => {
 
   it('lists the copy of a table that keeps the person', async () => {
     await site.load(`${name}.clientes`, `SELECT '${joao}' AS documento`);
-    await set(`${name}.clientes`);
+    await set(`${name}.clientes`, '--personal', `${name}.clientes.documento`);
 
     expect(await erase(joao)).toEqual([expect.stringContaining('once the tables that it copies are done')]);
   });
 
-  it('`publish`, `doctor`, the record and the access answer agree on a copy of undeclared CPFs', async () => {
+  it('undeclared CPFs stay out of the copy, and the record of processing names them', async () => {
     const [table, cpf, config] = [`${name}.campanha`, '82640193740', parseConfig(site.env)];
     const recipientsOf = async (document: string) => {
       const request = {
@@ -328,12 +327,16 @@ describe('erasure', () => {
     };
     await site.load(table, `SELECT '${cpf}' AS documento, '12345678901' AS contrato`);
 
-    expect(JSON.stringify(await set(table))).toContain('the CPFs in documento are not declared');
-    expect((await checkPersonalData(config)).found).toContain(`${table}.documento (published)`);
+    expect(await set(table)).toContain('personal columns left out: documento');
+    expect(await rowsOf('campanha')).toEqual([{ contrato: '12345678901' }]);
 
     const { lake, recipients } = await readProcessingRecord({ config, db: site.desk.db });
     expect(lake).toContainEqual(
-      expect.objectContaining({ table, undeclared: ['documento'], publications: [name] }),
+      expect.objectContaining({
+        table,
+        columns: [expect.objectContaining({ column: 'documento', shown: 'masked' })],
+        publications: [name],
+      }),
     );
     expect(recipients.at(-1)).toMatchObject({ kind: 'publications', hosts: [expect.any(String)] });
     expect([await recipientsOf(cpf), await recipientsOf('35917402841')]).toEqual([[recipients.at(-1)], []]);

@@ -1,5 +1,4 @@
 import type { Pool } from 'pg';
-import { readLakeInventory, withLakeDeps } from '../lake/lake.ts';
 import { ExpectedError } from '../platform/errors.ts';
 import { type LeasedRun, runUnderLease } from '../platform/jobs/runs.ts';
 import { requireCurrentDatabase } from '../platform/journal/state.ts';
@@ -37,22 +36,6 @@ export type Refreshed = {
   readonly notices: readonly string[];
 };
 
-/** A publication leaves out only the columns that are declared personal. */
-const undeclaredNotices = (
-  { config, db: pool, lake }: RefreshDeps,
-  { tables }: PlannedTable,
-): Promise<string[]> =>
-  withLakeDeps({ config, pool, lake }, async (deps) => {
-    const notices: string[] = [];
-    for (const { name, undeclared } of await readLakeInventory(deps, tables)) {
-      if (undeclared.length > 0)
-        notices.push(
-          `${name}: the CPFs in ${undeclared.join(', ')} are not declared personal, so the copy has them in clear, with any names and addresses beside them; declare those columns (docs/reference/access-policies.md) and refresh`,
-        );
-    }
-    return notices;
-  });
-
 const refreshTable = async (
   deps: RefreshDeps,
   target: Target,
@@ -67,9 +50,8 @@ const refreshTable = async (
   }
   if (own?.version === table.version) return { outcome: 'unchanged', rows: own.rows, notices: [] };
 
-  const undeclared = await undeclaredNotices(deps, table);
   const { rows, notices } = await copyTable(deps, target, plan, table);
-  return { outcome: 'copied', rows, notices: [...notices, ...undeclared] };
+  return { outcome: 'copied', rows, notices };
 };
 
 /** Removes the tables that are no longer published, and returns the names of those that could only be emptied. */

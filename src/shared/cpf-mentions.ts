@@ -76,9 +76,3 @@ export const areMostlyCpfs = (sample: readonly unknown[]): boolean => {
   const cpfs = values.filter((value) => value.length >= 9 && isCpf(value.padStart(11, '0')));
   return 2 * cpfs.length > values.length;
 };
-
-/** Whether most of a column's filled values mention a valid CPF, as a composite key or a JSON document may. */
-export const mostlyMentionCpfs = (sample: readonly unknown[]): boolean => {
-  const values = sample.filter(Boolean).map(String);
-  return 2 * values.filter((value) => cpfsIn(value).length > 0).length > values.length;
-};

@@ -19,6 +19,7 @@ import {
   policyOfTable,
   requireTransactions,
   restrictsRows,
+  saveProtection,
   type Table,
 } from '../lake/lake.ts';
 import type { Config } from '../platform/config.ts';
@@ -128,6 +129,7 @@ export const dropTables = async (
   const held: HeldCopy[] = [];
   for (const table of tables) {
     held.push(...((await lake.holds?.keep(table, { isDropped: true })) ?? []));
+    await saveProtection(deps.pool, await requireTable(lake, table));
   }
 
   const deleteFiles = await commit(deps, { fence }, [], async (tx) => {

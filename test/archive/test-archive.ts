@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { Pool } from 'pg';
 import type { OrdersTable } from '../../src/archive/dynamodb/orders-table.ts';
 import { parseAge } from '../../src/archive/eligibility.ts';
+import { changeArea } from '../../src/archive/erasure/retention.ts';
 import type { AttributeValue, Item } from '../../src/archive/items/item.ts';
 import { type Archived, archiveOrders, defaultLimits } from '../../src/archive/run/run.ts';
 import type { ArchivedRow } from '../../src/archive/table/parquet-reader.ts';
@@ -14,6 +15,7 @@ import { jdbcCatalog } from '../../src/lake/catalog/jdbc.ts';
 import type { Lake } from '../../src/lake/iceberg/table.ts';
 import { findTable, openLake, tableFiles } from '../../src/lake/iceberg/tables.ts';
 import { orderStore } from '../../src/orders/store/archived.ts';
+import { transaction } from '../../src/platform/postgres/pool.ts';
 import { loadSigningKeys } from '../../src/platform/security/signing-keys.ts';
 import { openDirectoryStore } from '../../src/platform/store/directory.ts';
 import type { Store } from '../../src/platform/store/store.ts';
@@ -101,3 +103,11 @@ export const order = (id: string, more: Record<string, AttributeValue> = {}): It
   metadados: { M: { canal: { S: 'web' } } },
   ...more,
 });
+
+/** Gives areas a retention period of one month, which has ended for `order`, so that an erasure may change their orders. */
+export const endRetention = (pool: Pool, ...areas: string[]): Promise<void> =>
+  transaction(pool, async (tx) => {
+    for (const area of areas) {
+      await changeArea(tx, area, { retentionMonths: 1 }, { by: 'ana', now: new Date() });
+    }
+  });

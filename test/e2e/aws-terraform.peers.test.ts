@@ -177,6 +177,10 @@ describe('Lastro on the Terraform module, with IAM enforced', () => {
 
   it('erases an archived order, with the old versions of its files', async () => {
     const [first, ...others] = await archivedOrders();
+    const sql = `SELECT area_id FROM ordens.ordens_arquivadas WHERE ordem_id = '${first}'`;
+    const [{ area_id: area }] = await lastro('sql', sql);
+    await lastro('archive', 'area', area, '--retention-months', '1');
+
     const result = await lastro('archive', 'erase', '--order', first, '--reference', 'LGPD-1');
     expect(result.erased).toBe(1);
     expect(result.versions).toBeGreaterThan(0);

@@ -56,8 +56,17 @@ export const openCodedBank = async () => {
       await site.file(`eventos/${++batches}.jsonl`, lines.join('\n') + '\n'.repeat(batches));
       await site.lastro('consolidate', join(site.folder, 'eventos'), '--table', 'app.eventos');
     },
-    answer: (cpf: string) =>
-      site.lastro<SubjectReport>('report', 'subject', cpf, '--purpose', 'Pedido do titular 4711'),
+    answer: async (cpf: string): Promise<SubjectReport> => {
+      const { stdout, error } = await site.attempt(
+        'report',
+        'subject',
+        cpf,
+        '--purpose',
+        'Pedido do titular 4711',
+      );
+      if (error) throw new Error(error);
+      return JSON.parse(stdout);
+    },
     erase: async (cpf: string, ...flags: string[]): Promise<PersonErased & { exitCode: number }> => {
       const { stdout, exitCode, error } = await site.attempt(
         'erase',

@@ -25,7 +25,7 @@ const defaultYears = 10;
 export const isHeld = ({ holds }: Rules, { id, area, company, person }: ModelOrder): boolean =>
   [id, area, company, person].some((subject) => holds.has(subject));
 
-/** How many years an order is kept. Undefined: it has no period, so it can be erased but never expires. */
+/** How many years an order is kept. Undefined: it has no period, so it never expires. */
 const yearsKept = (period: Period | undefined, { place }: ModelOrder): number | undefined => {
   if (place === 'archive' || period?.isConfirmed) return period?.years;
   return Math.max(defaultYears, period?.years ?? 0);
@@ -35,7 +35,7 @@ export const isExpired = (rules: Rules, order: ModelOrder): boolean =>
   !isHeld(rules, order) && order.years >= (yearsKept(rules.periods.get(order.area), order) ?? Infinity);
 
 export const isErasable = (rules: Rules, order: ModelOrder): boolean =>
-  !isHeld(rules, order) && order.years >= (yearsKept(rules.periods.get(order.area), order) ?? 0);
+  !isHeld(rules, order) && order.years >= (yearsKept(rules.periods.get(order.area), order) ?? defaultYears);
 
 /** What `lastro retention` must say before it sets a period: whether it asks, and how many orders would go. */
 export const shortening = (rules: Rules, orders: readonly ModelOrder[], area: string, years: number) => {
@@ -45,7 +45,7 @@ export const shortening = (rules: Rules, orders: readonly ModelOrder[], area: st
   );
 
   return {
-    asks: shortened.length > 0,
+    asks: shortened.length > 0 || years < (rules.periods.get(area)?.years ?? 0),
     due: shortened.filter((order) => order.years >= years && order.years < before(order)).length,
   };
 };

@@ -192,9 +192,10 @@ describe('a table that cannot be read', () => {
   });
 
   it("is reported as not searched in a person's report", async () => {
-    const report = JSON.parse(await succeed(`report subject ${cpf} --purpose pedido-2`));
+    const { exitCode, stdout, said } = await lastro(`report subject ${cpf} --purpose pedido-2`);
 
-    expect(report.unreadable).toEqual([
+    expect(exitCode, said).toBe(1);
+    expect(JSON.parse(stdout).unreadable).toEqual([
       { table: 'alheia.pessoas', problem: expect.stringContaining('format version 3') },
     ]);
   });

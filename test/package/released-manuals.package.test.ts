@@ -35,6 +35,8 @@ const replaced: Record<string, [before: string, after: string][]> = {
       'consolidate  exemplo.eventos  b.json#0  truncated (at byte 9)',
     ],
   ],
+  // An erasure keeps the archived orders of an area without a period, so the option is gone.
+  'docs/desk/data-subjects.md': [[' --block --require-retention', ' --block']],
   // Its company names neither guarantees nor real estate, so those acts wait for a review, and are listed apart.
   'docs/desk/mandates.md': [['all powers, above R$ 50.000,00:', 'other powers, above R$ 50.000,00:']],
 };

@@ -12,6 +12,7 @@ import { exportDeskChanges } from '../../src/insights/export/export-desk.ts';
 import { checkTables, findTable, openFileCache } from '../../src/lake/lake.ts';
 import { orderStore } from '../../src/orders/store/archived.ts';
 import { publicJwks } from '../../src/platform/security/signing-keys.ts';
+import type { PersonErased } from '../../src/privacy/erase.ts';
 import { archivedRows, order } from '../archive/test-archive.ts';
 import { orderOf } from '../services/builders/desk.ts';
 import {
@@ -74,11 +75,19 @@ const areas = ['CRD01', 'CRD02'];
 /** The value of BACKUP_KEEP_DAYS. */
 const windowDays = 7;
 
+/** Earlier than the ten years for which an erasure keeps the orders of an area without a retention period. */
+const longAgo = { S: '2012-05-07T00:00:00.000Z' };
+
 const addOldOrders: Step = ({ site }, model, draw) => {
   const items = Array.from({ length: 1 + draw(5) }, () => {
     const [id, client, area] = [`o${++model.serial}`, pick(model.people, draw), pick(areas, draw)];
     model.orders.set(id, { client, area });
-    return order(id, { area_id: { S: area }, cliente_requisitante_id: { S: client } });
+    return order(id, {
+      area_id: { S: area },
+      cliente_requisitante_id: { S: client },
+      data_criacao: longAgo,
+      data_atualizacao: longAgo,
+    });
   });
   return site.dynamo.load(items);
 };
@@ -129,8 +138,9 @@ const erase: Step = async (world, model, draw) => {
     '--json',
   );
   expect(error).toBeUndefined();
-  const { archive } = JSON.parse(stdout) as { archive: { retained: unknown[] } | null };
-  if (exitCode !== 0) expect(model.holds.size).toBeGreaterThan(0);
+  const { archive, desk, remaining } = JSON.parse(stdout) as PersonErased;
+  const isGone = exitCode === 0 && [archive?.retained ?? [], desk.kept, remaining].flat().length === 0;
+  if (!isGone) expect(model.holds.size).toBeGreaterThan(0);
 
   // A hold keeps only the orders of its area.
   for (const [id, { client, area }] of model.orders)
@@ -138,7 +148,7 @@ const erase: Step = async (world, model, draw) => {
   if (archive?.retained.length) return;
 
   model.people.splice(model.people.indexOf(cpf), 1, cpfOf(314_159_000 + model.serial));
-  if (exitCode === 0) model.erased.push(cpf);
+  if (isGone) model.erased.push(cpf);
 };
 
 const load: Step = async ({ site }, model, draw) => {

@@ -49,11 +49,11 @@ const pipelines = [
 
 const lake = [
   ...['result-rows.ts', 'iceberg', 'descriptions.ts', 'limits.ts'],
-  ...['cache', 'file-cache.ts', 'scan.ts', 'parquet', 'layouts'],
-  ...['query', 'http-schema.ts', 'model-registry', 'lineage', 'undone-readers.ts', 'policies'],
+  ...['cache', 'file-cache.ts', 'scan.ts', 'scan-groups.ts', 'parquet', 'layouts'],
+  ...['query', 'http-schema.ts', 'model-registry', 'lineage', 'policies'],
   ...['engines', 'results'],
   ...['catalog', 'cluster', 'maintenance', 'commit.ts', 'upsert'],
-  ...['privacy', 'sql-models', 'drafts'],
+  ...['privacy', 'undone-readers.ts', 'sql-models', 'drafts'],
   ...['table-description.ts', 'listing.ts', 'order-list-name.ts', 'open-lake.ts', 'jobs.ts', 'commands'],
 ];
 

@@ -95,8 +95,8 @@ run "new_installation" {
   }
 
   assert {
-    condition     = alltrue([for policy in output.task_role_policies : !strcontains(policy, "\"*\"")]) && !strcontains(output.task_role_policies.api, "dynamodb:")
-    error_message = "No task role may have a wildcard resource, and the API must not reach DynamoDB."
+    condition     = alltrue([for policy in output.task_role_policies : !strcontains(policy, "\"*\"")]) && strcontains(output.task_role_policies.api, "dynamodb:Scan") && !can(regex("dynamodb:(Put|Update|Delete|BatchWrite)", output.task_role_policies.api))
+    error_message = "No task role may have a wildcard resource, and the API reads DynamoDB but must not write to it."
   }
 
   assert {
@@ -147,12 +147,12 @@ run "database_options" {
   variables {
     database_alarms         = true
     command_secret_settings = ["MIGRATE_SOURCE"]
-    settings                = { REPORT_CURRENT_ORDERS = "dynamodb", BANK_NAME = "Banco d'Oeste" }
+    settings                = { REPORT_CURRENT_ORDERS = "off", BANK_NAME = "Banco d'Oeste" }
   }
 
   assert {
-    condition     = strcontains(output.task_role_policies.api, "dynamodb:Scan") && !can(regex("dynamodb:(Put|Delete)", output.task_role_policies.api))
-    error_message = "With REPORT_CURRENT_ORDERS, the API reads DynamoDB and does not write it."
+    condition     = !strcontains(output.task_role_policies.api, "dynamodb:")
+    error_message = "With REPORT_CURRENT_ORDERS off, the API must not reach DynamoDB."
   }
 
   assert {

@@ -1,5 +1,6 @@
 // @module-tag slow
 // @module-tag extended
+
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -10,7 +11,7 @@ import {
   sortedTexts,
   startKeyedTables,
 } from '../../../test/archive/keyed-tables.ts';
-import { archivedRows } from '../../../test/archive/test-archive.ts';
+import { archivedRows, endRetention } from '../../../test/archive/test-archive.ts';
 import { runCommand } from '../../../test/services/builders/command-line.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { openConfiguredLake } from '../../lake/lake.ts';
@@ -200,6 +201,7 @@ it('a CPF in a key is masked, is in no receipt, and is erased; an erased order i
   expect(shown).toContain('CUSTOMER#***.982.247-**');
   expect(shown + (await archive('receipt', '1')).stdout).not.toMatch(new RegExp(`${ana}|${caio}`));
 
+  await endRetention(database.pool, 'CRD01');
   await archive('restore', '--order', '1', '--keep-days', '1');
   expect(await json('erase', '--client', ana, '--reference', 'LGPD-1')).toMatchObject({
     erased: 2,

@@ -1,5 +1,6 @@
 // @module-tag slow
 // @module-tag extended
+
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -14,7 +15,7 @@ import {
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { type OrdersStandIn, startOrdersTable } from '../../../sandbox/orders-table.ts';
 import { itemOf, lia, requester, type TableShape, tableShapes } from '../../../test/archive/table-shapes.ts';
-import { archivedRows } from '../../../test/archive/test-archive.ts';
+import { archivedRows, endRetention } from '../../../test/archive/test-archive.ts';
 import { runCommand } from '../../../test/services/builders/command-line.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { openConfiguredLake, openFileCache } from '../../lake/lake.ts';
@@ -32,6 +33,9 @@ let standIn: OrdersStandIn;
 let client: DynamoDBClient;
 let folder: string;
 let reading: ProduceDeps;
+
+const endAllRetention = async (): Promise<void> =>
+  endRetention(database.pool, ...new Set((await archivedRows(reading.lake)).map((row) => row.area_id)));
 
 beforeAll(async () => {
   database = await testDatabase();
@@ -270,6 +274,7 @@ describe("a bank's own table", () => {
     expect(again.stderr).toBe('');
     expect((await lastro('envelopes', ['plan'], file)).stderr).toBe('');
 
+    await endAllRetention();
     await lastro('envelopes', ['erase', '--client', '11144477735', '--reference', 'LGPD-2'], file);
     expect(JSON.stringify(await rows())).not.toMatch(/444\.?777/);
   });
@@ -278,6 +283,7 @@ describe("a bank's own table", () => {
     await createTable('erased', tableShapes.payloadAsText);
     const { file } = await adopt('erased');
     await lastro('erased', ['run'], file);
+    await endAllRetention();
     await lastro('erased', ['erase', '--client', lia, '--reference', 'LGPD-1'], file);
 
     const stored = JSON.stringify(await archivedRows(reading.lake));

@@ -1,4 +1,5 @@
 // @module-tag slow
+
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,6 +12,7 @@ import {
 } from '@aws-sdk/client-dynamodb';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { type OrdersStandIn, startOrdersTable } from '../../../sandbox/orders-table.ts';
+import { endRetention } from '../../../test/archive/test-archive.ts';
 import { type CommandRun, runCommand } from '../../../test/services/builders/command-line.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { register } from '../../entry/commands/archive.ts';
@@ -148,6 +150,7 @@ it('a legal hold on an archived order keeps it from an erasure', async () => {
 it('shows an order that an erasure anonymised, and says why it has no receipt and cannot be restored', async () => {
   await createTable('first');
   await archiveOrders('first', { kept: 1, gone: 1 });
+  await endRetention(database.pool, 'CRD01');
   await archive('first', 'erase', '--order', 'kept', '--anonymise', '--reference', 'LGPD-1');
   await archive('first', 'erase', '--order', 'gone', '--reference', 'LGPD-2');
 

@@ -1,8 +1,8 @@
 // @module-tag slow
-import { describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { eachTestArchive } from '../../../test/archive/each-test-archive.ts';
 import type { MemoryOrders } from '../../../test/archive/memory-orders.ts';
-import { order, type TestArchive } from '../../../test/archive/test-archive.ts';
+import { endRetention, order, type TestArchive } from '../../../test/archive/test-archive.ts';
 import type { TestDatabase } from '../../../test/services/servers/postgres.ts';
 import { removeOrphans } from '../../lake/maintenance/expire.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
@@ -225,6 +225,8 @@ describe('restoring archived orders', () => {
 });
 
 describe('erasure', () => {
+  beforeEach(() => endRetention(database.pool, 'CRD01'));
+
   const request = (more: Partial<EraseRequest>): EraseRequest => ({
     subject: { clientId: 'maria' },
     mode: 'erase',
@@ -300,6 +302,7 @@ describe('erasure', () => {
       "SELECT acao, recurso, detalhe FROM trilha_auditoria WHERE acao LIKE 'archive.%' ORDER BY sequencia",
     );
     expect(trail.map((row) => [row.acao, JSON.parse(row.detalhe).reference])).toEqual([
+      ['archive.area', undefined],
       ['archive.erase', 'LGPD-1'],
       ['archive.erase', 'LGPD-1'],
     ]);
@@ -331,7 +334,7 @@ describe('erasure', () => {
       until: '2044-05-07',
       ground: expect.stringMatching(/LGPD .*art\. 16, I.*240 months/),
     });
-    await change({ retentionMonths: null, hold: { reason: 'processo 123' } });
+    await change({ retentionMonths: 1, hold: { reason: 'processo 123' } });
     expect((await erase(deps(), request({}))).retained[0]).toMatchObject({
       until: null,
       ground: expect.stringMatching(/art\. 16, I.*since 2026-02-03: processo 123/),

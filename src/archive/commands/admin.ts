@@ -6,8 +6,8 @@ import { writeOutputFile } from '../../platform/io/output-file.ts';
 import { readTextFile } from '../../platform/io/text-file.ts';
 import { DatabaseBehindError, isBehind } from '../../platform/journal/state.ts';
 import { publishOrWarn } from '../../platform/journal/watch.ts';
-import { transaction } from '../../platform/postgres/pool.ts';
-import { readRetention } from '../../platform/privacy/retention.ts';
+import { type Db, transaction } from '../../platform/postgres/pool.ts';
+import { readRetention, shortensPeriod } from '../../platform/privacy/retention.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { parsePublicJwks, publicJwks } from '../../platform/security/signing-keys.ts';
 import { messageOf } from '../../shared/errors.ts';
@@ -340,6 +340,22 @@ const areaChange = (options: AreaOptions): AreaChange => {
   };
 };
 
+/** Only `lastro retention` shortens a period, because it shows what that would delete and asks for a confirmation. */
+const refuseShorterPeriod = async (
+  db: Db,
+  areaId: string,
+  months: number | null | undefined,
+): Promise<void> => {
+  const [area] = await readRetention(db, areaId);
+  if (months === undefined || !shortensPeriod(area, months)) return;
+
+  const period = months === null ? 'none' : `${months}mo`;
+  throw new ExpectedError(
+    `nothing was changed: ${areaId} keeps its orders for ${area?.months} months, and a shorter period needs a confirmation. Run \`lastro retention ${areaId} --period ${period}\``,
+    1,
+  );
+};
+
 /** Implements `lastro archive area [ID]`. */
 export const areaCommand = (
   context: CliContext,
@@ -350,7 +366,7 @@ export const areaCommand = (
     const change = areaChange(options);
     const commandFor = (id: string): string =>
       `lastro archive area ${id} --retention-months ${change.retentionMonths}`;
-    // Removing a period is never checked, so that a mistake can be undone.
+    // The id is not checked when a period is removed, so that a mistake can be undone.
     const warning =
       areaId !== undefined &&
       (change.retentionMonths
@@ -358,6 +374,7 @@ export const areaCommand = (
         : change.olderThan && (await checkAgedArea(pool, areaId)));
     if (Object.values(change).some((value) => value !== undefined)) {
       if (areaId === undefined) throw new ExpectedError('expected the id of an area to change');
+      await refuseShorterPeriod(pool, areaId, change.retentionMonths);
       if (!options.dryRun) {
         // Refuse the change if the database was restored and is behind the journal, since its area rules are
         // outdated. If the object store is unavailable, skip that check, so that a retention period can still

@@ -9,7 +9,6 @@ import { type Erased, erase } from '../erasure/erase.ts';
 import type { Subject } from '../erasure/find-subject.ts';
 import { otherCopiesText } from '../erasure/outcome.ts';
 import { type Identifier, parseIdentifier } from '../erasure/pii-scan.ts';
-import { unprotectedText } from '../erasure/retention.ts';
 import { archiveStatus } from '../run/status.ts';
 import { type Bucket, lifecycleRules, openBucket } from '../table/bucket-lifecycle.ts';
 import { archivedOrdersTable } from '../table/schema.ts';
@@ -25,7 +24,6 @@ type EraseOptions = {
   reference?: string;
   dryRun?: boolean;
   isPartial?: boolean;
-  requireRetention?: boolean | undefined;
   json?: boolean;
 };
 
@@ -53,9 +51,7 @@ export const eraseCommand = async (
 ): Promise<void> => {
   const erased = await eraseArchived(context, options, issuedReports);
   if (!erased) throw new ExpectedError('nothing was archived yet', 1);
-  const isForecast = Boolean(options.dryRun) || erased.erasureId === null;
-  const warnings = unprotectedText(erased, isForecast);
-  await writeOutput(context, options.json, erased, [erasedText(erased), ...warnings].join('\n'));
+  await writeOutput(context, options.json, erased, erasedText(erased));
 
   const isUnchecked = erased.copies.some(({ error }) => error !== undefined);
   if (isUnchecked || erased.retained.length + erased.refs.length > 0) context.setExitCode(1);
@@ -89,13 +85,15 @@ export const eraseArchived = (
         by: operator(),
         dryRun,
         isPartial: options.isPartial,
-        requireRetention: options.requireRetention,
       },
     );
   });
 
 const openOwnBucket = ({ lake, config }: OpenedArchive): Bucket =>
   openBucket(lake.store.url, { region: config.AWS_REGION, endpoint: config.AWS_ENDPOINT_URL });
+
+const unsearchedText =
+  "may remain in the archive: the name in orders without the person's id, CPF, e-mail or phone; other forms of the name; binary attributes";
 
 const erasedText = (result: Erased): string => {
   const { erasureId, found, retained, reports, refs } = result;
@@ -111,6 +109,7 @@ const erasedText = (result: Erased): string => {
       `${erasureId}: ${plainCount(result.erased, 'order')} erased, ${result.anonymised} anonymised, ${plainCount(result.files, 'file')} rewritten, ${plainCount(result.snapshots, 'snapshot')} and ${result.versions} object versions removed`,
     );
   lines.push(...otherCopiesText(result));
+  if (found.length + result.mentions.length > 0) lines.push(unsearchedText);
   if (refs.length > 0)
     lines.push(`branches or tags keep older snapshots; drop them and erase again: ${refs.join(', ')}`);
   lines.push(`issued reports that may contain them: ${reports.join(', ') || 'none'}`);

@@ -3,6 +3,7 @@ import { openDynamoDb } from '../dynamodb/client.ts';
 import { OrdersTableError, ThrottledError } from '../dynamodb/orders-table.ts';
 import { findOrders } from '../dynamodb/scan.ts';
 import type { LiveCopy, OrderInTable } from '../erasure/live-copies.ts';
+import { isAbandoned } from '../erasure/retention.ts';
 import { instantOf } from '../items/instant.ts';
 import { type Item, textOf } from '../items/item.ts';
 import { sourceOf } from '../journal/runs.ts';
@@ -42,7 +43,10 @@ const copyOf = (table: string, item: Item): LiveCopy => {
   return {
     table,
     orderId,
-    ...(areaId && updatedAt && { version: { orderId, areaId, updatedAt, createdAt, requester } }),
+    ...(areaId &&
+      updatedAt && {
+        version: { orderId, areaId, updatedAt, createdAt, requester, isAbandoned: isAbandoned(item) },
+      }),
   };
 };
 

@@ -10,6 +10,7 @@ import {
 import { ExpectedError } from '../../platform/errors.ts';
 import { addJournalEntry, type Journal, subjectHasher } from '../../platform/journal/journal.ts';
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
+import { readRetention } from '../../platform/privacy/retention.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { newId } from '../../shared/ids.ts';
 import { monthOf } from '../eligibility.ts';
@@ -28,13 +29,7 @@ import { type FoundOrder, findSubject, type MentionedOrder, roleOf, type Subject
 import { type LiveCopy, markKeptCopies, type OrderInTable, possibleCopies } from './live-copies.ts';
 import type { Identifier } from './pii-scan.ts';
 import { finishErasures, type PurgeDeps, purgeStrayFiles } from './purge.ts';
-import {
-  type OrderVersion,
-  type Retained,
-  retainedOrders,
-  rulesByArea,
-  unprotectedText,
-} from './retention.ts';
+import { type OrderVersion, type Retained, retainedOrders, rulesByArea } from './retention.ts';
 import { tracesOf } from './traces.ts';
 
 export type EraseDeps = MaintenanceDeps &
@@ -64,8 +59,6 @@ export type EraseRequest = {
   readonly dryRun?: boolean;
   /** Erases the other orders if some must be kept, instead of refusing. */
   readonly isPartial?: boolean;
-  /** Refuses to change anything if an order would be erased only because its area has no retention period. */
-  readonly requireRetention?: boolean | undefined;
 };
 
 /**
@@ -101,6 +94,7 @@ export const erase = (deps: EraseDeps, request: EraseRequest) =>
     const search = await findSubject(tools, basis, request);
     const { orders, mentioned } = search;
     const rules = await rulesByArea(pool);
+    const areas = await readRetention(pool);
     const now = clock();
     const inTables = await deps.liveOrders(
       await possibleCopies(deps, request.subject, [...orders, ...mentioned]),
@@ -108,7 +102,11 @@ export const erase = (deps: EraseDeps, request: EraseRequest) =>
     const groundsWith = (
       live: readonly OrderVersion[],
     ): ((order: { orderId: string }) => Retained | null) => {
-      const grounds = retainedOrders({ rules, holdsOf: search.holdsOf }, [...search.versions, ...live], now);
+      const grounds = retainedOrders(
+        { rules, areas, holdsOf: search.holdsOf },
+        [...search.versions, ...live],
+        now,
+      );
       return ({ orderId }) => grounds.get(orderId) ?? null;
     };
     const liveVersions = inTables.flatMap(({ version }) => version ?? []);
@@ -136,10 +134,6 @@ export const erase = (deps: EraseDeps, request: EraseRequest) =>
       retained,
       /** Other people's orders whose mentions stay for the same reasons. */
       retainedMentions,
-      /** The areas whose orders may be erased only because nobody has set a retention period. */
-      areasWithoutPeriod: [...new Set([...erasable, ...cleaned].map(({ areaId }) => areaId))].filter(
-        (areaId) => rules.get(areaId)?.retentionMonths == null,
-      ),
       erased: 0,
       anonymised: 0,
       /** Orders that lost the rest of a party's data, after an earlier erasure had replaced only the id. */
@@ -158,10 +152,6 @@ export const erase = (deps: EraseDeps, request: EraseRequest) =>
        */
       refs: Object.keys(basis.metadata.refs).filter((name) => name !== 'main'),
     };
-    if (request.requireRetention && !request.dryRun && none.areasWithoutPeriod.length > 0) {
-      const warnings = unprotectedText(none, true).join('\n');
-      throw new ExpectedError(`nothing was changed, because of --require-retention\n${warnings}`, 2);
-    }
 
     const changed = [...withVersions(erasable, superseded), ...cleaned, ...completed];
     if (request.dryRun || (retained.length > 0 && !(request.isPartial && changed.length > 0))) {

@@ -11,6 +11,7 @@ import { anonymousId, hasRemains } from './anonymise.ts';
 import { isClient } from './client-id.ts';
 import { namesIn } from './names.ts';
 import { type Identifier, identifiersOf, type Mention, openFinder } from './pii-scan.ts';
+import { isAbandoned } from './retention.ts';
 
 /** The subject of an erasure: a client, as requester or participant, or specific orders. */
 export type Subject = { readonly clientId: string } | { readonly orderIds: readonly string[] };
@@ -21,6 +22,7 @@ export type FoundOrder = {
   readonly role: 'requester' | 'participant' | 'named' | 'mentioned';
   readonly createdAt: Date;
   readonly updatedAt: Date;
+  readonly isAbandoned?: boolean;
   readonly hash: string;
   /** Path of the data file that contains the order. */
   readonly path: string;
@@ -71,6 +73,7 @@ const foundOrder = (row: ArchivedRow, item: Item, role: FoundOrder['role'], path
   role,
   createdAt: row.data_criacao,
   updatedAt: updatedAtOf(row, item),
+  ...(isAbandoned(item) && { isAbandoned: true }),
   hash: row.hash_versao,
   path,
 });

@@ -1,7 +1,7 @@
-import { describe, expect, it } from 'vitest';
+import { beforeEach, describe, expect, it } from 'vitest';
 import { eachTestArchive } from '../../../test/archive/each-test-archive.ts';
 import type { MemoryOrders } from '../../../test/archive/memory-orders.ts';
-import { order, type TestArchive } from '../../../test/archive/test-archive.ts';
+import { endRetention, order, type TestArchive } from '../../../test/archive/test-archive.ts';
 import type { TestDatabase } from '../../../test/services/servers/postgres.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { publicJwks } from '../../platform/security/signing-keys.ts';
@@ -19,6 +19,7 @@ let archive: TestArchive;
 eachTestArchive((made) => {
   ({ database, table, archive } = made);
 });
+beforeEach(() => endRetention(database.pool, 'CRD01'));
 
 const request = (more: Partial<EraseRequest> = {}): EraseRequest => ({
   subject: { clientId: 'maria' },

@@ -4,9 +4,6 @@ import type { LiveCopy } from './live-copies.ts';
 
 const maxListedMentions = 50;
 
-const unsearchedText =
-  "may remain in the archive: the name in orders without the person's id, CPF, e-mail or phone; other forms of the name; binary attributes";
-
 const mentionText = ({ orderId, areaId, where, kind, outcome }: ReportedMention): string =>
   `  ${orderId} (${areaId}) ${kind} in ${where}: ${outcome}`;
 
@@ -21,9 +18,8 @@ const dutyOf = ({ kept }: LiveCopy): string => {
 export const otherCopiesText = ({
   mentions,
   completed,
-  found,
   copies,
-}: Pick<Erased, 'mentions' | 'completed' | 'found' | 'copies'>): string[] => {
+}: Pick<Erased, 'mentions' | 'completed' | 'copies'>): string[] => {
   const lines: string[] = [];
   if (mentions.length > 0) {
     // List the mentions that were not replaced first, because the list may be truncated.
@@ -36,7 +32,6 @@ export const otherCopiesText = ({
     lines.push(
       `completed earlier erasures in ${plainCount(completed, 'order')}, where only the person's id had been replaced`,
     );
-  if (found.length + mentions.length > 0) lines.push(unsearchedText);
 
   for (const [table, own] of Map.groupBy(copies, ({ table }) => table)) {
     const error = own[0]?.error;

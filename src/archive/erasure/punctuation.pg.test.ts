@@ -1,8 +1,8 @@
 // @module-tag slow
-import { expect, it } from 'vitest';
+import { beforeEach, expect, it } from 'vitest';
 import { eachTestArchive } from '../../../test/archive/each-test-archive.ts';
 import type { MemoryOrders } from '../../../test/archive/memory-orders.ts';
-import { order, type TestArchive } from '../../../test/archive/test-archive.ts';
+import { endRetention, order, type TestArchive } from '../../../test/archive/test-archive.ts';
 import type { TestDatabase } from '../../../test/services/servers/postgres.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import type { Item } from '../items/item.ts';
@@ -15,6 +15,7 @@ let archive: TestArchive;
 eachTestArchive((made) => {
   ({ database, table, archive } = made);
 });
+beforeEach(() => endRetention(database.pool, 'CRD01'));
 
 const cpf = '16197306930';
 const spellings = [cpf, '161.973.069-30', '161973069-30'];

@@ -1,7 +1,8 @@
 // @module-tag slow
+
 import { expect, it, onTestFinished } from 'vitest';
 import { cpfOf } from '../../../sandbox/documents.ts';
-import { order } from '../../../test/archive/test-archive.ts';
+import { endRetention, order } from '../../../test/archive/test-archive.ts';
 import { objectsNaming, openInstallation } from '../../../test/recovery/installation.ts';
 import { openSnapshots } from '../../../test/recovery/snapshots.ts';
 import { parseTableName } from '../../lake/iceberg/catalog.ts';
@@ -42,6 +43,7 @@ it.each(Object.entries(changes))(
     await site.dynamo.load(
       [erased, other].map((cpf, at) => order(`o${at}`, { cliente_requisitante_id: { S: cpf } })),
     );
+    await endRetention(site.pool(), 'CRD01');
     await site.lastro('archive', 'run');
     await site.withLake((lake) =>
       commitTable(lake, parseTableName(archivedOrdersTable), undefined, async ({ metadata }) =>

@@ -1,9 +1,16 @@
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
 import type { Hold } from '../../platform/privacy/holds.ts';
+import {
+  type AreaRetention,
+  defaultEvidenceDays,
+  deskEvidenceDays,
+} from '../../platform/privacy/retention.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
-import { shellWord } from '../../shared/shell-word.ts';
 import { addMonths } from '../eligibility.ts';
+import type { Item } from '../items/item.ts';
+import { textOf } from '../items/item.ts';
 import { type AreaRules, listAreas } from '../journal/area-rules.ts';
+import { isSignature } from '../mapping/participants.ts';
 
 /** The legal basis for retaining personal data despite an erasure request. */
 export const retentionLegalBasis =
@@ -22,7 +29,44 @@ export type Retained = {
   readonly holds?: readonly string[];
 };
 
-export type OrderVersion = { readonly orderId: string; readonly areaId: string; readonly updatedAt: Date };
+export type OrderVersion = {
+  readonly orderId: string;
+  readonly areaId: string;
+  readonly updatedAt: Date;
+  /** It was cancelled before anybody signed it. */
+  readonly isAbandoned?: boolean;
+};
+
+/** Whether an order was cancelled before anybody signed it. */
+export const isAbandoned = ({ status_ordem: status, participantes: all }: Item): boolean => {
+  const participants = all && 'L' in all ? all.L : [];
+  const isSigned = participants.some((each) => 'M' in each && isSignature(each.M.assinou));
+  return textOf(status) === 'cancelada' && !isSigned;
+};
+
+/** How long the desk keeps an area's orders, which protects the archived ones of an area without a period. */
+const deskDays = (area: AreaRetention | undefined): number =>
+  (area && deskEvidenceDays(area)) ?? defaultEvidenceDays;
+
+type Period = { readonly end: Date | null; readonly text: string };
+
+/** The period during which an erasure keeps an order. */
+const erasurePeriod = (
+  rules: AreaRules | undefined,
+  area: AreaRetention | undefined,
+  order: OrderVersion,
+): Period => {
+  if (rules?.retentionMonths != null) {
+    const text = `the area keeps its orders for ${rules.retentionMonths} months`;
+    return { end: retentionEnd(rules, order.updatedAt), text };
+  }
+
+  const days = deskDays(area);
+  return {
+    end: order.isAbandoned ? null : new Date(order.updatedAt.getTime() + days * 86_400_000),
+    text: `the area has no retention period, so its orders are kept for ${days} days, as in the desk`,
+  };
+};
 
 /** The retention period counts from the order's last update, as the minimum age for archiving does. */
 export const retentionEnd = (rules: AreaRules | undefined, updatedAt: Date): Date | null =>
@@ -33,7 +77,7 @@ export const retentionEnd = (rules: AreaRules | undefined, updatedAt: Date): Dat
  * retention period.
  */
 const retainedBy = (
-  { rules, holds }: { readonly rules: AreaRules | undefined; readonly holds: readonly Hold[] },
+  { period, holds }: { readonly period: Period; readonly holds: readonly Hold[] },
   order: OrderVersion,
   now: Date,
 ): Retained | null => {
@@ -49,30 +93,33 @@ const retainedBy = (
       holds: holds.map(({ id }) => id),
     };
   }
-  const end = retentionEnd(rules, order.updatedAt);
-  if (!rules || !end || end <= now) return null;
-  const until = end.toISOString().slice(0, 10);
+  const { end, text } = period;
+  if (!end || end <= now) return null;
   return {
     orderId,
     areaId,
-    ground: `${retentionLegalBasis}; the area keeps its orders for ${rules.retentionMonths} months`,
-    until,
+    ground: `${retentionLegalBasis}; ${text}`,
+    until: end.toISOString().slice(0, 10),
   };
+};
+
+type Grounds = {
+  readonly rules: ReadonlyMap<string, AreaRules>;
+  readonly areas: readonly AreaRetention[];
+  readonly holdsOf: (orderId: string) => readonly Hold[];
 };
 
 /** Returns why each order must be retained, by id. It stays with all its versions until the last of their periods ends. */
 export const retainedOrders = (
-  {
-    rules,
-    holdsOf,
-  }: { rules: ReadonlyMap<string, AreaRules>; holdsOf: (orderId: string) => readonly Hold[] },
+  { rules, areas, holdsOf }: Grounds,
   versions: readonly OrderVersion[],
   now: Date,
 ): Map<string, Retained> => {
-  const grounds = versions.flatMap(
-    (version) =>
-      retainedBy({ rules: rules.get(version.areaId), holds: holdsOf(version.orderId) }, version, now) ?? [],
-  );
+  const grounds = versions.flatMap((version) => {
+    const area = areas.find(({ areaId }) => areaId === version.areaId);
+    const period = erasurePeriod(rules.get(version.areaId), area, version);
+    return retainedBy({ period, holds: holdsOf(version.orderId) }, version, now) ?? [];
+  });
   const longestLast = grounds.sort((one, other) => (one.until ?? '').localeCompare(other.until ?? ''));
 
   return new Map(longestLast.map((ground) => [ground.orderId, ground]));
@@ -137,15 +184,3 @@ export const changeArea = async (
     detail: { olderThan, retentionMonths, appliesToDesk, hold, narrowsHold },
   });
 };
-
-/** Warnings about orders that no retention period protects, before their erasure (`isForecast`) or after it. */
-export const unprotectedText = (
-  { areasWithoutPeriod }: { readonly areasWithoutPeriod: readonly string[] },
-  isForecast: boolean,
-): string[] =>
-  areasWithoutPeriod.map((areaId) => {
-    const [loss, advice] = isForecast
-      ? ['would lose', 'To keep them, first']
-      : ['have lost', 'Before the next erasure,'];
-    return `check: area ${areaId} has no retention period for archived DynamoDB orders, so even its signed contracts ${loss} the person for good. evidenceRetentionDays protects only desk orders. ${advice} run \`lastro retention ${shellWord(areaId)} --period PERIOD\``;
-  });

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { order } from '../../../test/archive/test-archive.ts';
+import { endRetention, order } from '../../../test/archive/test-archive.ts';
 import { maintain, openInstallation, query, storedKeys } from '../../../test/recovery/installation.ts';
 import { openSnapshots } from '../../../test/recovery/snapshots.ts';
 import { startTrinoServer } from '../../../test/services/servers/trino-server.ts';
@@ -21,6 +21,7 @@ it("rows that Trino deleted stay deleted after an erasure and a database restore
   const snapshots = await openSnapshots(site);
   onTestFinished(snapshots.close);
   await site.dynamo.load(['a', 'b', 'c', 'd', 'e'].map((id) => order(id)));
+  await endRetention(site.pool(), 'CRD01');
   await site.lastro('archive', 'run');
   const restore = await snapshots.take();
   const ids = async (): Promise<string> =>

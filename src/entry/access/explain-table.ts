@@ -2,14 +2,14 @@ import { type CliContext, withOpened, writeOutput } from '../../platform/cli/con
 
 /** `lastro access explain --table`: prints who can read which rows and columns of a lake table, and why. */
 export const explainTable = async (context: CliContext, name: string, json?: boolean): Promise<void> => {
-  const { configuredPolicies, loadTable, openConfiguredLake, policyOfTable } = await import(
+  const { configuredPolicies, loadTable, openConfiguredLake, readerPolicy } = await import(
     '../../lake/lake.ts'
   );
   const [config, pool] = [context.config(), await context.postgres()];
   const policies = await configuredPolicies(config, pool);
   const { readers, area, personal, purposes, closed, reasons } = await withOpened(
     openConfiguredLake({ config, pool }),
-    async ({ lake }) => policyOfTable(lake, policies, await loadTable(lake, name)),
+    async ({ lake }) => readerPolicy(lake, policies, await loadTable(lake, name)),
   );
   const who =
     typeof readers === 'string'

@@ -1,9 +1,17 @@
+import type { Pool } from 'pg';
+import {
+  configuredPolicies,
+  findDamagedTables,
+  findUndeclared,
+  openConfiguredLake,
+  surveyTables,
+} from '../../lake/lake.ts';
+import { withOpened } from '../../platform/cli/context.ts';
 import type { Config } from '../../platform/config.ts';
 import { broadHoldScope, readHolds } from '../../platform/privacy/holds.ts';
-import { readInventory } from '../../privacy/privacy.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { counted } from '../../shared/wording/counted.ts';
-import { type Finding, ok, unchecked, warn } from './finding.ts';
+import { type Finding, fail, ok, unchecked, warn } from './finding.ts';
 import { checkStoredData } from './stored-data.ts';
 
 /** The `lastro doctor` check that names the broad holds. */
@@ -19,21 +27,43 @@ export const checkHolds = (config: Config): Promise<Finding> =>
     );
   });
 
-/** The `lastro doctor` check that names the lake's undeclared columns of CPFs. */
+const readLake = (config: Config, pool: Pool): Promise<{ damaged: string[]; undeclared: string[] }> =>
+  withOpened(openConfiguredLake({ config, pool }), async ({ lake }) => {
+    await findDamagedTables(lake);
+    const undeclared = await findUndeclared(lake, await configuredPolicies(config, pool));
+    const { unreadable } = await surveyTables(lake);
+
+    return {
+      damaged: unreadable.map(({ problem }) => problem),
+      undeclared: undeclared.flatMap(({ table, columns }) => columns.map((column) => `${table}.${column}`)),
+    };
+  });
+
+/** The `lastro doctor` check that names the lake's undeclared personal columns, and the tables that cannot be searched. */
 export const checkPersonalData = (config: Config): Promise<Finding> =>
   checkStoredData(config, async (db) => {
-    const inventory = await readInventory({ config, db }).catch(messageOf);
-    if (typeof inventory === 'string')
-      return unchecked(inventory, 'Make the lake readable, then run `lastro doctor` again.');
+    const found = await readLake(config, db).catch(messageOf);
+    if (typeof found === 'string')
+      return unchecked(found, 'Make the lake readable, then run `lastro doctor` again.');
 
-    const columns = inventory.lake.flatMap(({ table, undeclared }) => {
-      const isPublished = inventory.publications.some(({ tables }) => tables.includes(table));
-      return undeclared.map((column) => `${table}.${column}${isPublished ? ' (published)' : ''}`);
-    });
-    if (columns.length === 0) return ok('no undeclared column of the lake looks like CPFs');
+    const problems = [
+      {
+        names: found.damaged,
+        text: 'erasures and access answers cannot search every table',
+        advice:
+          'Restore the damaged files from a backup, or drop the table with `lastro table drop` and load it again.',
+      },
+      {
+        names: found.undeclared,
+        text: 'personal data that is masked for readers, but not declared',
+        advice:
+          'Declare each column, with `lastro load … --personal COLUMN:delete` or `personal` in its pipeline or policy entry; `clear` lifts a mask. `lastro plan` shows which tables that would close. See docs/reference/access-policies.md.',
+      },
+    ].filter(({ names }) => names.length > 0);
+    if (problems.length === 0) return ok('the personal data that was found in the lake is masked');
 
-    return warn(
-      `CPFs that are neither masked nor erased: ${columns.join(', ')}`,
-      'Declare them, with `lastro load … --personal COLUMN:delete` or `personal` in their pipeline; see docs/reference/access-policies.md. For a second person in a row, such as a spouse, see docs/desk/two-people.md instead.',
+    return fail(
+      problems.map(({ text, names }) => `${text}: ${names.join(', ')}`).join('; '),
+      problems.map(({ advice }) => advice).join(' '),
     );
   });

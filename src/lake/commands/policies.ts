@@ -3,9 +3,10 @@ import { type CliContext, write } from '../../platform/cli/context.ts';
 import { effect } from '../../platform/cli/effects.ts';
 import { alwaysJsonOption } from '../../platform/cli/json-option.ts';
 import { ExpectedError } from '../../platform/errors.ts';
-import { factsOf, governedTables } from '../policies/decide.ts';
+import { factsOf } from '../policies/decide.ts';
 import { lakeFormationFilters, trinoRules } from '../policies/engine-rules.ts';
 import { configuredPolicies } from '../policies/policies.ts';
+import { readersLake } from '../policies/reader-policy.ts';
 import { openCommandLake } from './dependencies.ts';
 
 type Options = { catalog?: string; account?: string; areas?: string };
@@ -33,7 +34,8 @@ Examples:
       const config = context.config();
       await using commandLake = openCommandLake(context);
       const policies = await configuredPolicies(config, await context.postgres());
-      const tables = (await governedTables(await commandLake.lake(), policies)).map(({ table }) => ({
+      const { governed } = await readersLake(await commandLake.lake(), policies);
+      const tables = governed.map(({ table }) => ({
         name: table.name,
         ...factsOf(table, 'all'),
         snapshotSchemas: table.metadata.schemas.filter((schema) =>

@@ -7,7 +7,7 @@ import { restoredProperties } from '../iceberg/schema/restore-properties.ts';
 import type { Field } from '../iceberg/schema/schema.ts';
 import type { Lake, Table } from '../iceberg/table.ts';
 import { configuredPolicies } from '../policies/policies.ts';
-import { namedColumns, ownPolicy } from '../policies/table-policy.ts';
+import { declaredPolicy, namedColumns } from '../policies/table-policy.ts';
 
 type Rollback = { readonly name: string; readonly table: Table; readonly to: string };
 
@@ -21,7 +21,7 @@ const requireProtectedNames = async (
   restored: readonly Field[],
 ): Promise<void> => {
   const named = namedColumns(
-    ownPolicy(await configuredPolicies(context.config()), name, metadata.properties),
+    declaredPolicy(await configuredPolicies(context.config()), name, metadata.properties),
   );
   const lost = currentSchema(metadata).fields.find((column) => {
     const same =

@@ -40,6 +40,7 @@ export const addTablesCommand = (program: Command, context: CliContext): void =>
         return writeOutput(context, json, statements, statements.map(({ sql }) => `${sql}\n`).join('\n'));
       }
       const policies = await configuredPolicies(context.config(), await context.postgres());
+      await (await import('../maintenance/damaged-tables.ts')).findDamagedTables(lake, namespace);
       const rows = await listLake(lake, policies, { namespace });
       if (json) await write(context.stdout, `${JSON.stringify(rows, null, 2)}\n`);
       else if (rows.length === 0) await write(context.stderr, '(no tables)\n');

@@ -1,4 +1,5 @@
 /** A draft's definitions have not been reviewed yet, so they may add protection to a table, but not remove any. */
+
 import {
   declaredPersonal,
   type PersonalColumn,
@@ -6,8 +7,10 @@ import {
   personalProperty,
 } from '../iceberg/governance.ts';
 import { currentSchema } from '../iceberg/metadata.ts';
+import { masksAfterDeclaring, masksChange } from '../iceberg/remembered-masks.ts';
 import { findTable, setProperties } from '../iceberg/tables.ts';
 import { declassificationChanges, endedDeclassification } from '../lineage/declassification.ts';
+import { lineageProperty } from '../lineage/lineage.ts';
 import { policyOfTable, rowHash } from '../policies/decide.ts';
 import { mergePersonal, restrictsRows, strictness, type TablePolicy } from '../policies/table-policy.ts';
 import { withLinkMasks } from '../privacy/links/declarations.ts';
@@ -107,10 +110,12 @@ export const liftedMasks = async (
       continue;
     }
 
+    const declared = withLinkMasks(personal, mergePersonal(declaredPersonal(properties)));
+    // What `keepPersonal` gave a rebuilt SQL model is no declaration of its own, so a run would not remember it.
+    const stored = lineageProperty in properties ? await findTable(draft.stored.lake, table) : null;
     await setProperties(applied.lake, table, {
-      [personalProperty]: JSON.stringify(
-        withLinkMasks(personal, mergePersonal(declaredPersonal(properties))),
-      ),
+      [personalProperty]: JSON.stringify(declared),
+      ...masksChange(properties, masksAfterDeclaring(stored?.metadata.properties ?? properties, declared)),
       ...changes,
     });
   }

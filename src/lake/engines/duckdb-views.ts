@@ -6,6 +6,7 @@ import type { Lake, Table } from '../iceberg/table.ts';
 import { listTables, loadTable } from '../iceberg/tables.ts';
 import { factsFinder, factsOf } from '../policies/decide.ts';
 import type { QuerySource } from '../policies/mask-notices.ts';
+import { examinedRead } from '../policies/reader-policy.ts';
 import { columnsNamed, columnsRead } from '../query/duckdb-columns.ts';
 import { findFilters, toPredicate } from '../query/duckdb-filters.ts';
 import {
@@ -109,6 +110,7 @@ export const planViews = async (deps: PlanDeps, statement: Statement): Promise<S
         named: namedColumns,
         sequence: factsOf(table, versions).sequence,
         find: factsFinder(lake, versions),
+        examined: examinedRead(lake, table, versions),
       });
       const unmasks = within?.unmasks ?? [];
       const access = allowed && {

@@ -97,7 +97,7 @@ const personalColumnSchema = z.strictObject({
   with: z.array(z.string()).readonly().optional(),
   /**
    * The retention period: a row is not erased until `days` days after the date in the column that `from`
-   * names. With `linked`, it also keeps the rows that link to it, and those on its path to the person.
+   * names. Unless `linked` is false, it also keeps the rows that link to it, and those on its path to the person.
    */
   retain: z
     .strictObject({ days: z.int().positive(), from: z.string().min(1), linked: z.boolean().optional() })
@@ -228,3 +228,7 @@ export const parsePersonal = (personal: unknown): [column: string, PersonalColum
 /** The personal columns that a table's definition declared. @throws Error if the property was changed by hand */
 export const declaredPersonal = (properties: TableProperties): [column: string, PersonalColumn][] =>
   parsePersonal(JSON.parse(properties[personalProperty] ?? '{}'));
+
+/** Whether a retention period also keeps the rows that link to its row, and those on the path to the person. */
+export const keepsLinkedRows = (retain: PersonalColumn['retain'] | null): boolean =>
+  retain != null && retain.linked !== false;

@@ -1,4 +1,4 @@
-/** Tables that are in the catalog, but whose metadata Lastro cannot read. Each stops only the work that needs it. */
+/** Tables that are in the catalog, but that Lastro cannot read. Each stops only the work that needs it. */
 import { mapSettled } from '../../platform/concurrency.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { ObjectNotFoundError } from '../../platform/store/store.ts';
@@ -16,8 +16,21 @@ export type UnreadableTable = {
   readonly isAbsent: boolean;
 };
 
+const damage = new WeakMap<Lake, Map<string, string>>();
+
+/** The tables whose manifests or data files were found damaged since this lake was opened, each with its cause. */
+export const damageOf = (lake: Lake): Map<string, string> => {
+  const found = damage.get(lake) ?? new Map<string, string>();
+  damage.set(lake, found);
+  return found;
+};
+
 /** Loads a table, or says why it cannot be read. Returns null if it does not exist. An outage of the store is thrown. */
 export const inspectTable = async (lake: Lake, name: string): Promise<Table | UnreadableTable | null> => {
+  const cause = damageOf(lake).get(name);
+  if (cause !== undefined)
+    return { name, problem: `table ${name} cannot be read: ${cause}`, isAbsent: false };
+
   try {
     return await findTable(lake, name);
   } catch (error) {

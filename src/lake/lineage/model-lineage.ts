@@ -4,6 +4,7 @@ import { quoteName } from '../../platform/duckdb/session.ts';
 import { formatTableName, parseTableName } from '../iceberg/catalog.ts';
 import { personalProperty, rawRowsProperty } from '../iceberg/governance.ts';
 import { currentSchema } from '../iceberg/metadata.ts';
+import { rememberedMasks } from '../iceberg/remembered-masks.ts';
 import type { Schema } from '../iceberg/schema/schema.ts';
 import type { Lake, Table } from '../iceberg/table.ts';
 import { findTable, listTables, loadTable, setProperties } from '../iceberg/tables.ts';
@@ -96,7 +97,10 @@ const withGuarded = async (lake: Lake, lineage: Lineage): Promise<Lineage> => {
   for (const name of lineage.tables) {
     const { properties = {} } = (await findTable(lake, name))?.metadata ?? {};
     const hasRawRows = Object.keys(properties).some((key) => key.startsWith(rawRowsProperty));
-    if (personalProperty in properties || lineageProperty in properties || hasRawRows) guarded.push(name);
+    const { dropped, listed, found } = rememberedMasks(properties);
+    const hasMasks = Object.keys({ ...dropped, ...listed, ...found }).length > 0;
+    if (hasMasks || personalProperty in properties || lineageProperty in properties || hasRawRows)
+      guarded.push(name);
   }
   return { ...lineage, guarded };
 };

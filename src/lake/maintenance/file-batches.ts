@@ -1,6 +1,6 @@
 import type { ScanFile } from '../iceberg/scan/scan.ts';
 import { textLiteral } from '../query/trino-types.ts';
-import { scannedBytes } from './matching-files.ts';
+import { scannedBytes } from '../scan-groups.ts';
 
 export type BatchLimits = {
   /** Maximum compressed bytes of a batch's files. Default: no limit. */

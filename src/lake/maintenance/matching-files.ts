@@ -3,33 +3,7 @@ import { sumOf } from '../../shared/sum.ts';
 import { positionFields, targetOf } from '../iceberg/deletes.ts';
 import { fileColumn, readSql, type ScanFile, type ScanPlan } from '../iceberg/scan/scan.ts';
 import { type ScanDeps, type SessionDeps, scanGroups, scanPlan } from '../scan.ts';
-
-/** The size of a data file with its delete files. */
-export const scannedBytes = ({ file, deletes }: ScanFile): number =>
-  file.bytes + sumOf(deletes, ({ bytes }) => bytes);
-
-/** Splits a scan's files into groups that each fit in the local file cache. */
-export const inGroups = <File extends ScanFile>(
-  deps: Pick<ScanDeps, 'files'>,
-  files: readonly File[],
-  maxFiles = 500,
-  maxGroupBytes = 1e9,
-): File[][] => {
-  const maxBytes = Math.min(maxGroupBytes, deps.files.groupBytes, deps.files.freeBytes());
-  const groups: File[][] = [];
-  let bytes = 0;
-
-  for (const each of files) {
-    const isFull = bytes + scannedBytes(each) > maxBytes || groups.at(-1)?.length === maxFiles;
-    if (isFull || groups.length === 0) {
-      groups.push([]);
-      bytes = 0;
-    }
-    groups.at(-1)?.push(each);
-    bytes += scannedBytes(each);
-  }
-  return groups;
-};
+import { inGroups } from '../scan-groups.ts';
 
 /** Like `inGroups`, but only the cache limits a group. For joins, whose other side is read again for each group. */
 export const inFewestGroups = <File extends ScanFile>(

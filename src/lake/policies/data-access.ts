@@ -14,7 +14,7 @@ import { isTableName } from '../iceberg/catalog.ts';
 import type { Policies } from '../iceberg/policy-schema.ts';
 import type { Lake } from '../iceberg/table.ts';
 import { findTable } from '../iceberg/tables.ts';
-import { policyOfTable } from './decide.ts';
+import { readerPolicy } from './reader-policy.ts';
 import { ownPolicy } from './table-policy.ts';
 
 /** A time-limited request to see a table's personal columns unmasked. */
@@ -78,9 +78,7 @@ export const requestAccess = async (
 ): Promise<DataAccess> => {
   const now = clock();
   const found = isTableName(table) ? await findTable(await lake(), table) : null;
-  const { purposes } = found
-    ? await policyOfTable(await lake(), policies, found)
-    : ownPolicy(policies, table);
+  const { purposes } = found ? await readerPolicy(await lake(), policies, found) : ownPolicy(policies, table);
   const latest = new Date(now.getTime() + maxDays * 86_400_000);
   const violations = [
     ...(purposes.includes(purpose)

@@ -15,6 +15,7 @@ import { rawSourcesOf, type SideTable, sideTableOf } from '../layouts/side-table
 import { recordedDeclassification } from '../lineage/declassification.ts';
 import {
   type Lineage,
+  lineageProperty,
   type Origin,
   originOf,
   parseOrigin,
@@ -22,6 +23,7 @@ import {
   unknownLineage,
 } from '../lineage/lineage.ts';
 import { withDeclassifiedColumns } from './declassified-columns.ts';
+import { inheritReaderMasks, readerMasksOf, withFoundMasks, withReaderMasks } from './found-masks.ts';
 import {
   hasMasks,
   mergePersonal,
@@ -87,12 +89,14 @@ const isMaskedSource = ({ policy, facts }: Source): boolean =>
   facts ? facts.schema.fields.some(({ name }) => protectionOf(policy, name)) : hasMasks(policy);
 
 const isProtected = ({ policy, facts }: Source): boolean =>
-  facts?.isUnreadable || isMaskedSource({ policy, facts }) || restrictsRows(policy);
+  facts?.isUnreadable ||
+  isMaskedSource({ policy, facts }) ||
+  restrictsRows(policy) ||
+  readerMasksOf(policy).length > 0;
 
-const close = (policy: TablePolicy, closed: string): TablePolicy => ({
+export const close = (policy: TablePolicy, closed: string): TablePolicy => ({
   ...policy,
   readers: 'admin',
-  isOpenByDefault: false,
   closed: policy.closed ?? closed,
   reasons: [...policy.reasons, `closed: ${closed}`],
 });
@@ -113,15 +117,18 @@ const closeAsRaw = (policy: TablePolicy, of: string): TablePolicy => ({
 export const rowHash = 'hash_linha';
 
 /** Hides a silver table's unsalted row hash, which would let a reader brute-force the masked values. */
-const hideRowHash = (policy: TablePolicy, name: string, facts: TableFacts): TablePolicy =>
-  name.startsWith('silver.') &&
-  facts.schema.fields.some((field) => field.name === rowHash) &&
-  isMaskedSource({ policy, facts })
-    ? {
-        ...withPersonal(policy, [[rowHash, { shown: 'hidden' }]]),
-        reasons: [...policy.reasons, `${rowHash} hidden: computed from the personal columns`],
-      }
-    : policy;
+const hideRowHash = (policy: TablePolicy, name: string, facts: TableFacts): TablePolicy => {
+  if (!name.startsWith('silver.') || !facts.schema.fields.some((field) => field.name === rowHash))
+    return policy;
+
+  if (isMaskedSource({ policy, facts })) {
+    return {
+      ...withPersonal(policy, [[rowHash, { shown: 'hidden' }]]),
+      reasons: [...policy.reasons, `${rowHash} hidden: computed from the personal columns`],
+    };
+  }
+  return withReaderMasks(policy, readerMasksOf(policy).length > 0 ? [[rowHash, { kind: 'text' }]] : []);
+};
 
 const inheritAsSideTable = (
   own: TablePolicy,
@@ -139,7 +146,6 @@ const inheritAsSideTable = (
       ? {
           ...own,
           readers: source.readers,
-          isOpenByDefault: false,
           reasons: [...own.reasons, `readers ${formatReaders(source.readers)}: as ${of}`],
         }
       : own;
@@ -148,10 +154,14 @@ const inheritAsSideTable = (
     const declaresMasks = hasMasks({ personal: new Map(declaredPersonal(origin.facts?.properties ?? {})) });
     return declaresMasks || isProtected(origin) ? closeAsRaw(policy, of) : policy;
   }
+  const inherited = readerMasksOf(source).map(
+    ([column, { kind }]) => [column, { kind, isInherited: true }] as const,
+  );
+  const masked = withReaderMasks(withPersonal(policy, [...source.personal]), inherited);
   if (source.area !== undefined && (own.area ?? source.area) !== source.area)
-    return close(withPersonal(policy, [...source.personal]), `${of} is filtered by another column`);
+    return close(masked, `${of} is filtered by another column`);
   return {
-    ...withPersonal(policy, [...source.personal]),
+    ...masked,
     area: source.area ?? own.area,
     purposes: own.purposes.length > 0 ? own.purposes : source.purposes,
     reasons: [...policy.reasons, ...(isProtected(origin) ? [`masks and row filter: as ${of}`] : [])],
@@ -248,7 +258,6 @@ const confine = (policy: TablePolicy, area: string): TablePolicy => {
     ...policy,
     onlyArea,
     readers: readers === 'admin' ? readers : { areas: [area] },
-    isOpenByDefault: false,
     reasons: [...policy.reasons, `only for ${area}: it reads only that area's rows`],
   };
 };
@@ -298,6 +307,11 @@ const inheritPurposes = (policy: TablePolicy, sources: Sources): TablePolicy => 
   return { ...policy, purposes: wanted.filter((purpose) => allowed.every((each) => each.includes(purpose))) };
 };
 
+const withoutListed = (lineage: Lineage, declassified: Readonly<Record<string, string>>): Lineage => ({
+  ...lineage,
+  columns: lineage.columns.filter(({ name }) => !Object.hasOwn(declassified, name.toLowerCase())),
+});
+
 /**
  * Decides the effective access policy of a table. Combines who may read it by its definition, the policy
  * file's entries, the defaults, and the masks and row filters of all tables that it is derived from.
@@ -332,9 +346,17 @@ export const decidePolicy = (policies: Policies, table: string, known: KnownTabl
       const reasons = lineage.through === undefined ? declassifiedColumns : {};
       const lifted = withDeclassifiedColumns(inheritPurposes(policy, sources), lineage, sources, reasons);
       const masked = inheritMasks(lifted.policy, lifted.lineage, sources, facts.schema);
-      return inheritFilter(masked, lineage, sources);
+      return inheritFilter(
+        inheritReaderMasks(masked, withoutListed(lineage, reasons), sources),
+        lineage,
+        sources,
+      );
     };
-    return lineagesOf(policies, name, facts).reduce(follow, own);
+    const policy = lineagesOf(policies, name, facts).reduce(follow, own);
+    const hasFoundMasks = lineageProperty in facts.properties && declassified === undefined;
+    return hasFoundMasks
+      ? withFoundMasks(policy, facts.properties, { cleared: Object.keys(declassifiedColumns) })
+      : policy;
   };
   return decide(table);
 };
@@ -358,7 +380,7 @@ export const loadPolicy = async (
   return decidePolicy(policies, table, known);
 };
 
-const unreadableFacts: TableFacts = {
+export const unreadableFacts: TableFacts = {
   schema: { type: 'struct', 'schema-id': 0, fields: [] },
   properties: {},
   isUnreadable: true,

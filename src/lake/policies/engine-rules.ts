@@ -6,8 +6,8 @@ import type { Policies } from '../iceberg/policy-schema.ts';
 import type { Field, Schema } from '../iceberg/schema/schema.ts';
 import { textLiteral } from '../query/trino-types.ts';
 import { columnMaskSql, type RegexDialect } from './column-masks.ts';
-import { decidePolicy } from './decide.ts';
 import { missingColumnsMessage } from './policies.ts';
+import { decideReaderPolicy } from './reader-policy.ts';
 import { personalColumns, type TablePolicy } from './table-policy.ts';
 
 /** A table with its columns as they are now. */
@@ -29,7 +29,7 @@ const withPolicies = (policies: Policies, tables: readonly GovernedTable[]) => {
     tables.map(({ name, properties = {}, ...facts }) => [formatTableName(name), { ...facts, properties }]),
   );
   return tables.map(({ name, schema, snapshotSchemas = [] }) => {
-    const policy = decidePolicy(policies, formatTableName(name), known);
+    const policy = decideReaderPolicy(policies, formatTableName(name), known);
     return {
       name,
       schema,

@@ -17,6 +17,7 @@ import {
   pseudonymKey,
   pseudonymSql,
 } from './pseudonyms.ts';
+import { loadReaderPolicy } from './reader-policy.ts';
 import { auditedColumns, mayRead, personalColumns, type TablePolicy } from './table-policy.ts';
 
 /** The caller of a lake query. */
@@ -28,6 +29,8 @@ export type LakeReader = Pick<Principal, 'scopes' | 'areas'> & {
    * still apply.
    */
   readonly isOperator?: boolean;
+  /** True for a credit model or a terminal, which read undeclared columns that are masked only for readers. */
+  readonly readsUndeclared?: boolean;
 };
 
 /** Personal columns that a query reads, for the audit trail. */
@@ -35,6 +38,19 @@ export type PersonalRead = {
   readonly table: string;
   readonly columns: readonly string[];
   readonly clear: boolean;
+};
+
+const policyOfRead = async (
+  policies: Policies,
+  reader: LakeReader,
+  read: TableRead,
+): Promise<TablePolicy> => {
+  const { table, current: schema, sequence } = read;
+  if (reader.readsUndeclared)
+    return loadPolicy(policies, [table, { schema, properties: read.properties, sequence }], read.find);
+
+  const { properties, find } = (await read.examined?.()) ?? read;
+  return loadReaderPolicy(policies, [table, { schema, properties, sequence }], find);
 };
 
 /**
@@ -48,8 +64,8 @@ export const guardTables =
     record: (read: PersonalRead, policy: TablePolicy) => Promise<void>,
   ): Guard =>
   async (read) => {
-    const { table, schema, current, columns, properties, sequence, find } = read;
-    const policy = await loadPolicy(policies, [table, { schema: current, properties, sequence }], find);
+    const { table, schema, current, columns } = read;
+    const policy = await policyOfRead(policies, reader, read);
     const areaReaders = policy.onlyArea === undefined ? 'lake' : { areas: [policy.onlyArea] };
     if (!mayRead(reader.isOperator ? { readers: areaReaders } : policy, reader)) {
       const readers = policy.readers === 'admin' ? 'administrators of all areas' : 'other areas';

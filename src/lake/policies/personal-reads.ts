@@ -36,7 +36,12 @@ export const guardForTerminal = (policies: Policies, trail: Trail): Guard => {
 
   return guardTables(
     policies,
-    { scopes: new Set(['admin']), areas: new Set(['*']), granted: { has: () => true } },
+    {
+      scopes: new Set(['admin']),
+      areas: new Set(['*']),
+      granted: { has: () => true },
+      readsUndeclared: true,
+    },
     recordOrRefuse,
   );
 };

@@ -14,8 +14,11 @@ import {
   type TableProperties,
 } from '../iceberg/governance.ts';
 import type { Policies } from '../iceberg/policy-schema.ts';
+import { masksProperty, masksStillKept, rememberedMasks } from '../iceberg/remembered-masks.ts';
 import type { Schema } from '../iceberg/schema/schema.ts';
 import { isOrderList, orderListPolicy } from '../layouts/order-list.ts';
+import { lineageProperty } from '../lineage/lineage.ts';
+import { type ReaderMask, withFoundMasks } from './found-masks.ts';
 import { entriesOf } from './policies.ts';
 
 export type Shown = 'masked' | 'hidden';
@@ -36,6 +39,8 @@ export type TablePolicy = {
   readonly onlyArea?: string;
   /** The personal columns, keyed by lower-case name. */
   readonly personal: ReadonlyMap<string, PersonalColumn>;
+  /** The masks that `readerPolicy` adds, by lower-case column name. */
+  readonly readerMasks?: ReadonlyMap<string, ReaderMask>;
   /**
    * The personal columns that were declassified, here or in a source. Erasure still treats them as personal, but they are
    * read like any other column.
@@ -47,11 +52,6 @@ export type TablePolicy = {
   readonly layout?: SourceLayout;
   /** The purposes for which access to the personal columns may be granted. */
   readonly purposes: readonly string[];
-  /**
-   * Whether all bank departments (areas) can read the table only by default, without any definition or policy
-   * entry saying so.
-   */
-  readonly isOpenByDefault: boolean;
   /**
    * If set, the reason why the table cannot inherit the masks or row filters of its source tables. Only
    * administrators can then read it, whatever its definition declares.
@@ -76,7 +76,6 @@ export type TablePolicy = {
 type ReadersDecision = {
   readonly readers: Readers;
   readonly why: string;
-  readonly isDefault?: true;
   readonly readersEntry?: string;
 };
 
@@ -96,12 +95,7 @@ const readersOf = (policies: Policies, table: string, properties: TablePropertie
   if (declared !== 'undeclared' && declared !== 'legacy')
     return { readers: declared, why: 'its definition declares them' };
   if (general) return { readers: general, why: `the entry ${name} says so` };
-  if (declared === 'undeclared') return { readers: 'admin', why: 'nothing declares any' };
-  return {
-    readers: entriesOf(builtIn, table)[0]?.[1].readers ?? 'lake',
-    why: 'the default for tables of release 0.2 and other engines',
-    isDefault: true,
-  };
+  return { readers: 'admin', why: 'nothing declares any' };
 };
 
 export const strictness = { clear: 0, masked: 1, hidden: 2 };
@@ -136,12 +130,16 @@ export const ownPolicy = (
   const [name, matched] = entriesOf(policies, table)[0] ?? [];
   const entry = builtIn ?? matched;
   if (!matched || !entry) throw new Error('expected a policy for "*"');
-  const { readers, readersEntry, why, isDefault = false } = readersOf(policies, table, properties);
+  const { readers, readersEntry, why } = readersOf(policies, table, properties);
   const declared = declaredPersonal(properties);
   const listed = [...new Set([matched, entry])].flatMap(({ personal }) => parsePersonal(personal));
   const area = entry.area ?? matched.area;
   const origin = builtIn || !policies.builtIn ? 'the built-in policies' : `the entry ${name}`;
-  return {
+  const remembered = rememberedMasks(properties);
+  const kept = masksStillKept(remembered, { declared, listed });
+  const hasOwnMasks = declared.length + kept.length + Object.keys(remembered.found).length > 0;
+
+  const policy: TablePolicy = {
     // An entry for this very table overrides its writer's description; one for a whole namespace does not.
     about: (builtIn || name === table ? undefined : properties[descriptionProperty]) ?? entry.about,
     source: entry.source,
@@ -149,19 +147,26 @@ export const ownPolicy = (
     readers,
     readersEntry,
     area,
-    personal: mergePersonal([...declared, ...listed]),
+    personal: mergePersonal([...declared, ...listed, ...kept]),
     layout: declaredSource(properties),
-    purposes:
-      entry.purposes.length === 0 && declared.length > 0 ? Object.keys(policies.purposes) : entry.purposes,
-    isOpenByDefault: isDefault && readers === 'lake',
+    purposes: entry.purposes.length === 0 && hasOwnMasks ? Object.keys(policies.purposes) : entry.purposes,
     reasons: [
       `readers ${formatReaders(readers)}: ${why}`,
       ...(area === undefined ? [] : [`rows by ${area}: ${origin}`]),
       ...declared.map(([column, { shown }]) => `${column} ${shown}: its definition`),
       ...listed.map(([column, { shown }]) => `${column} ${shown}: ${origin}`),
+      ...kept.map(
+        ([column, { shown }]) => `${column} ${shown}: it was declared so, and nothing has cleared it`,
+      ),
     ],
   };
+  // What a SQL model inherits comes first, so `decidePolicy` adds its found masks.
+  return lineageProperty in properties ? policy : withFoundMasks(policy, properties);
 };
+
+/** `ownPolicy` without the remembered masks, which follow a column that is renamed. */
+export const declaredPolicy = (policies: Policies, table: string, properties: TableProperties): TablePolicy =>
+  ownPolicy(policies, table, { ...properties, [masksProperty]: '{}' });
 
 /**
  * Whether the policy lets a token read the table at all. Like every scope, `admin` applies only in the
@@ -223,7 +228,7 @@ export const auditedColumns = (policy: TablePolicy, schema: Schema, current: Sch
     .filter((name) => policy.isRaw || masked.has(name) || isPersonal(name));
 };
 
-/** Returns the columns that a policy refers to by name, for masks, erasure and row filters. */
+/** Returns the columns that a policy refers to by name, for masks, erasure and row filters. See `declaredPolicy`. */
 export const namedColumns = ({ area, personal }: TablePolicy): Set<string | undefined> =>
   new Set([area, ...personal.keys(), ...personal.values().map(({ retain }) => retain?.from)]);
 

@@ -5,6 +5,7 @@ import type { QueryNotice } from '../../shared/wording/query-notices.ts';
 import type { Lake } from '../iceberg/table.ts';
 import { findReadableTable } from '../iceberg/unreadable.ts';
 import { factsFinder, factsOf } from '../policies/decide.ts';
+import { examinedRead } from '../policies/reader-policy.ts';
 import { QueryError } from '../query/engine.ts';
 import type { Guard } from '../query/guard.ts';
 import type { LakeErasure } from './erasure/contract.ts';
@@ -58,6 +59,7 @@ export const mayRepeatRead = async (lake: Lake, guard: Guard, read: KeptRead): P
       current: facts.schema,
       columns,
       find,
+      examined: examinedRead(lake, table, 'current'),
     });
     const isExposed = (name: string): boolean =>
       columns.has(name.toLowerCase()) && !read.masked.includes(name);

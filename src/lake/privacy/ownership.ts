@@ -10,11 +10,15 @@ import {
   readersProperty,
 } from '../iceberg/governance.ts';
 import { currentSchema } from '../iceberg/metadata.ts';
+import { masksAfterDeclaring, masksChange, withListedMasks } from '../iceberg/remembered-masks.ts';
 import type { Lake, Table, TableDefinition } from '../iceberg/table.ts';
 import { createTable, findTable, loadTable, setProperties, TableExistsError } from '../iceberg/tables.ts';
 import { isOrderList, orderListTable } from '../layouts/order-list.ts';
+import { listedColumns } from '../policies/masks/in-commit.ts';
+import { savedProtection, saveProtection } from '../policies/masks/saved-protection.ts';
 import { builtInTables } from '../policies/policies.ts';
 import { mergePersonal } from '../policies/table-policy.ts';
+import { requireOnePersonEach } from './erasure/several-people.ts';
 import type { TypedColumn } from './erasure/subjects.ts';
 import { checkNewLinks, withLinkMasks } from './links/declarations.ts';
 
@@ -85,7 +89,16 @@ const create = async (lake: Lake, name: string, definition: TableDefinition): Pr
     );
   }
 
-  return createTable(lake, name, definition).catch((error: unknown) => {
+  const properties = { ...definition.properties, [ownerProperty]: owner ?? '' };
+  const protection = await savedProtection(lake.erasures?.db, {
+    name,
+    columns: definition.columns,
+    properties,
+  });
+  return createTable(lake, name, {
+    ...definition,
+    properties: { ...definition.properties, ...protection },
+  }).catch((error: unknown) => {
     if (error instanceof TableExistsError) return loadTable(lake, name);
     throw error;
   });
@@ -120,7 +133,7 @@ export const claimTable = async (
 
 /**
  * Records the personal columns that a table's definition declares, replacing any earlier declaration. Call it before
- * the table gets rows. A masked column stays masked when `via` is added to it, unless it also sets `shown`.
+ * the table gets rows. A masked column stays masked when it is left out, or `via` is added to it, until it sets `shown`.
  * @param columns the table's columns, if a write is about to change them
  * @throws ExpectedError if a link is broken
  */
@@ -131,18 +144,28 @@ export const declarePersonal = async (
   columns: readonly TypedColumn[] = currentSchema(table.metadata).fields,
 ): Promise<Table> => {
   const name = formatTableName(table.name);
-  const { properties } = table.metadata;
+  // The caller's table may predate a commit that found personal data.
+  const { properties } = (await loadTable(lake, name)).metadata;
   const textOf = (declared: Personal): string | null =>
     Object.keys(declared).length > 0 ? JSON.stringify(declared) : null;
 
   const withEarlierMasks = withLinkMasks(personal, mergePersonal(declaredPersonal(properties)));
   if ((properties[personalProperty] ?? null) === textOf(withEarlierMasks)) return table;
 
+  await requireOnePersonEach(lake, name, columns, personal);
   const withCpfs = await checkNewLinks(lake, name, columns, personal);
-  const wanted = textOf(
-    withLinkMasks(withEarlierMasks, new Map(withCpfs.map((column) => [column, { shown: 'masked' }]))),
+  const wanted = withLinkMasks(
+    withEarlierMasks,
+    new Map(withCpfs.map((column) => [column, { shown: 'masked' }])),
   );
-  return setProperties(lake, name, { [personalProperty]: wanted });
+  const masks = withListedMasks(masksAfterDeclaring(properties, wanted), await listedColumns(lake, table));
+
+  const declared = await setProperties(lake, name, {
+    [personalProperty]: textOf(wanted),
+    ...masksChange(properties, masks),
+  });
+  if (lake.erasures) await saveProtection(lake.erasures.db, declared);
+  return declared;
 };
 
 const requireUnreserved = async (name: string, owner: string): Promise<void> => {

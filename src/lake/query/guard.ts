@@ -23,6 +23,8 @@ export type TableRead = {
    * Looks up another table by name, so that the guard can inspect the tables that this one is derived from.
    */
   readonly find: (name: string) => Promise<TableFacts | null>;
+  /** Gives `properties` and `find` with the masks of personal data that no commit has examined. It may read rows. */
+  readonly examined?: () => Promise<Pick<TableRead, 'properties' | 'find'>>;
 };
 
 /** The rows and columns of a table that a caller may see. */

@@ -3,9 +3,9 @@ import {
   commit,
   type DataFile,
   declaredPersonal,
+  declaredPolicy,
   namedColumns,
   openSession,
-  ownPolicy,
   readPolicies,
   replacesProperties,
   type SchemaChange,
@@ -73,7 +73,7 @@ const requireUnprotected = async (
   columns: readonly string[],
 ): Promise<void> => {
   const used = namedColumns(
-    ownPolicy(deps.policies ?? (await readPolicies()), name, table.metadata.properties),
+    declaredPolicy(deps.policies ?? (await readPolicies()), name, table.metadata.properties),
   );
   const listed = declaredPersonal(table.metadata.properties).flatMap(([, each]) => each.with ?? []);
   const column = columns.find((one) => used.has(one) || listed.includes(one));

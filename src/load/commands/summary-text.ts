@@ -111,13 +111,6 @@ const resultLines = (summary: LoadSummary): string[] => {
   ];
 };
 
-const newColumnsText = ({ addedColumns, unmaskedColumns }: LoadSummary): string => {
-  const added = `New columns: ${addedColumns.join(', ')}`;
-  if (!unmaskedColumns) return added;
-
-  return `${added} (not masked: ${unmaskedColumns.join(', ')}; if that is personal data, repeat the load with --personal COLUMN)`;
-};
-
 /** A load's result for the terminal. */
 export const summaryText = (summary: LoadSummary): string => {
   const { files, alreadyLoaded, addedColumns, notices, preview = [] } = summary;
@@ -136,7 +129,7 @@ export const summaryText = (summary: LoadSummary): string => {
     ),
     ...(hidden > 0 ? [`… and ${counted(hidden, 'more file')}`] : []),
     ...(noticesFollowCounts ? [] : notices),
-    ...(addedColumns.length > 0 ? [newColumnsText(summary)] : []),
+    ...(addedColumns.length > 0 ? [`New columns: ${addedColumns.join(', ')}`] : []),
   ];
   const blocks = [
     sources.map(printable).join('\n'),

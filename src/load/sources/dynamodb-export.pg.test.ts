@@ -124,13 +124,13 @@ it('without --format, the files are plain JSON and a notice names the option', a
   expect((await t.load(folder, 'd.manifests')).notices.join()).toContain('--format dynamodb');
 });
 
-it('names the keys and maps that contain CPFs, until they are declared personal', async () => {
+it('masks the keys and maps that contain CPFs', async () => {
   const cpf = { S: '52998224725' };
   const files = dynamoDbExport([[{ PK: { S: `CUSTOMER#${cpf.S}` }, cpf, guarantor: { M: { cpf } } }]]);
 
   const undeclared = await load(files, 'd.open', '--personal', 'cpf');
   const declared = await load(files, 'd.masked', '--personal', 'cpf,pk,guarantor');
 
-  expect(undeclared.notices.join()).toContain('are not masked: add --personal pk,guarantor');
-  expect(declared.notices.join()).not.toContain('CPFs');
+  expect(undeclared.notices.join()).toContain('masked the personal data in pk, guarantor');
+  expect(declared.notices.join()).not.toContain('masked');
 });

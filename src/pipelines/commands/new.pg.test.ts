@@ -257,12 +257,15 @@ it.each([
   },
 );
 
-it('points out a column of CPFs', async () => {
+it('declares a column of CPFs and the names beside it', async () => {
   const file = join(api.fixture.folder, 'titulares.json');
-  await writeFile(file, JSON.stringify([{ id: 1, titular: '529.982.247-25', conta: '12345678901' }]));
+  await writeFile(
+    file,
+    JSON.stringify([{ id: 1, titular: '529.982.247-25', nome: 'Ana Lima', conta: '12345678901' }]),
+  );
 
-  const { stdout } = await create('titulares', file);
-  expect(stdout.match(/\w+ has CPFs/g)).toEqual(['titular has CPFs']);
+  const { stdout } = await create('titulares', file, '--print');
+  expect(stdout).toContain("personal: { titular: 'masked', nome: 'hidden' },");
 });
 
 it("reports the proposed windows, and keeps the URL's dates on request", async () => {

@@ -10,7 +10,6 @@ import { plainCount } from '../../shared/wording/counted.ts';
 import type { Pipeline } from '../definition/declaration.ts';
 import { openTransport } from '../extract/http.ts';
 import { childTables } from '../sample/child-tables.ts';
-import { personalAdvice } from '../sample/columns.ts';
 import { describeDates, proposedZone } from '../sample/date-windows.ts';
 import { probeApi } from '../sample/probe.ts';
 import {
@@ -194,13 +193,12 @@ const draft = async (
     );
 
   const proposal = await proposeFrom(context, name, { from, header, keepDates });
-  const advice = proposal.columns.flatMap((column) => personalAdvice(column.name, column.texts));
   const children = childTables(name, proposal).map(
     (child) => `gold.${child.name}: one row for each element of ${child.list}`,
   );
   return {
     text: definitionFor(name, proposal),
-    notes: [...describe(proposal, context.env), ...children, ...advice, ...schedule],
+    notes: [...describe(proposal, context.env), ...children, ...schedule],
     windows: proposedWindows(proposal),
   };
 };

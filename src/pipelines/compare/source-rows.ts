@@ -91,7 +91,7 @@ export const typePages = async (
 ): Promise<SourceRows> => {
   const { columns, types } = modesOf(pipeline);
   const contract = {
-    columns: columns === 'freeze' ? 'evolve' : columns,
+    ...(pipeline.silver.contract?.columns && { columns: columns === 'freeze' ? 'evolve' : columns }),
     types: types === 'freeze' ? 'quarantine_row' : types,
   } as const;
   const lenient = { ...pipeline, silver: { ...pipeline.silver, contract } };

@@ -142,13 +142,13 @@ it('a new table is restricted to administrators unless its definition names the 
   for (const name of all)
     await setProperties(fixture.lake, name, { 'lastro.readers': null, 'lastro.owner': null });
   await table.take([record(2)]);
-  expect(await readable('CRD02')).toEqual(every);
-  expect((await reviewPolicies(fixture.lake, policies)).open.toSorted()).toEqual(all.toSorted());
+  expect(await readable('CRD02')).toEqual(none);
+  expect((await reviewPolicies(fixture.lake, policies)).withoutReaders.toSorted()).toEqual(all.toSorted());
 
   // Nothing is due in this run.
   await fixture.run(definePipeline({ ...table.pipeline, readers: { areas: ['CRD01'] } }));
   expect([await readable('CRD01'), await readable('CRD02')]).toEqual([every, none]);
-  expect((await reviewPolicies(fixture.lake, policies)).open).toEqual([]);
+  expect((await reviewPolicies(fixture.lake, policies)).withoutReaders).toEqual([]);
   await fixture.run(table.pipeline);
   expect(await readable('CRD01')).toEqual(none);
 });

@@ -2,7 +2,6 @@ import { isRecord, plainNumber, valueText } from '../../platform/columns/json.ts
 import { columnName, distinctNames } from '../../platform/columns/names.ts';
 import { keyField } from '../../platform/columns/series.ts';
 import { hasWord } from '../../platform/columns/vocabulary.ts';
-import { areMostlyCpfs } from '../../shared/cpf-mentions.ts';
 import { reservedColumns, type SilverColumn } from '../definition/declaration.ts';
 
 /** A field of the sample's records, with the text of its value in each record. */
@@ -133,11 +132,3 @@ export const sampleKey = (columns: readonly SampleColumn[]): SampleColumn[] | un
     return new Set(rows).size === rows.length;
   });
 };
-
-/** Advises to declare a column personal, if its sampled values are CPFs. */
-export const personalAdvice = (name: string, sample: readonly unknown[]): string[] =>
-  areMostlyCpfs(sample)
-    ? [
-        `${name} has CPFs: to mask and erase them, add personal: { ${name}: { erase: 'delete' } } to the pipeline`,
-      ]
-    : [];

@@ -18,8 +18,9 @@ import {
 } from '../database/source-table.ts';
 import type { SilverColumn } from '../definition/declaration.ts';
 import { dayMs } from '../definition/windows.ts';
-import { personalAdvice, proposedNames } from './columns.ts';
+import { proposedNames } from './columns.ts';
 import { proposedZone as zone } from './date-windows.ts';
+import { personalLines } from './personal.ts';
 import { literal } from './propose.ts';
 import { describeSchedule } from './schedule-note.ts';
 
@@ -31,6 +32,8 @@ type TableProposal = {
   /** Why there is no cursor. */
   readonly reason: string;
   readonly advice: readonly string[];
+  /** The lines that declare its personal columns. */
+  readonly personal: readonly string[];
 };
 
 const sampleRows = 20_000;
@@ -101,10 +104,14 @@ const describeTable = async (table: SourceTable, statedKey: TableRequest['key'])
 
   const { cursor, reason } = await findCursor(table);
   return {
-    advice: [
-      ...remarksOn(table, cursor),
-      ...table.columns.flatMap(({ name }, at) => personalAdvice(names[at] ?? name, valuesOf(name))),
-    ],
+    advice: remarksOn(table, cursor),
+    personal: personalLines(
+      columns.map(([name, { type }], at) => ({
+        name,
+        type,
+        values: valuesOf(table.columns[at]?.name ?? name),
+      })),
+    ),
     about: table.comment ?? `Copy of the table ${table.name}`,
     columns,
     key: table.key.map((column) => names[table.columns.indexOf(column)] ?? column.name),
@@ -116,7 +123,7 @@ const describeTable = async (table: SourceTable, statedKey: TableRequest['key'])
 const definitionText = (
   name: string,
   source: DatabaseSourceOptions,
-  { about, columns, key, cursor }: TableProposal,
+  { about, columns, key, cursor, personal }: TableProposal,
 ): string => {
   const yesterday = wallClock(new Date(Date.now() - dayMs), zone)
     .toISOString()
@@ -143,6 +150,7 @@ const definitionText = (
     `  name: '${name}',`,
     `  about: ${literal(about)},`,
     "  readers: 'admin',",
+    ...personal,
     `  zone: '${zone}',`,
     ...reading,
     '  silver: {',

@@ -6,6 +6,7 @@ import { type ChildTable, childTables } from './child-tables.ts';
 import { isObject, type SampleColumn, sampleColumns, sampleKey } from './columns.ts';
 import { type DateWindows, dateWindows, proposedZone } from './date-windows.ts';
 import { likelyPaging, type Paging } from './paging.ts';
+import { personalLines } from './personal.ts';
 import { type SampleRequest, withQuery } from './request.ts';
 import { readSampleFile, type Sample } from './sample.ts';
 
@@ -175,6 +176,7 @@ export const definitionFor = (name: string, proposal: Proposal): string => {
     `  name: '${name}',`,
     "  about: 'one-line description of the source',",
     "  readers: 'admin',",
+    ...personalLines(columns.map(({ name, column, texts }) => ({ name, type: column.type, values: texts }))),
     '  source: {',
     "    kind: 'http',",
     ...requestLines(name, proposal),

@@ -63,6 +63,10 @@ export const modesOf = ({ silver }: Pipeline): Required<NonNullable<Pipeline['si
   ...silver.contract,
 });
 
+/** Nobody has reviewed a field that the source adds, so it reaches other areas only if the contract says so. */
+const isClosedToNewFields = ({ readers = 'admin', silver }: Pipeline): boolean =>
+  readers !== 'admin' && silver.contract?.columns === undefined;
+
 /** Compiles a schema into a function that returns a record's first validation error, or undefined. */
 const openSchemaCheck = (schema: RecordSchema): ((record: unknown) => string | undefined) => {
   if (schema instanceof z.ZodType) {
@@ -100,6 +104,7 @@ export class Contract {
   readonly #columnOf: ReturnType<typeof openNames>;
   /** The source's optional fields, unless silver already has a column for them. */
   readonly #leftOut: ReadonlySet<string>;
+  readonly #staysInBronze: (field: string) => boolean;
   readonly #readOther: PlannedColumn['read'];
   readonly #extras = new Map<string, { readonly at: number; readonly field?: string | undefined }>();
   #tooMany = 0;
@@ -122,6 +127,10 @@ export class Contract {
     this.#deletesSlot = silver.deletes ? paths.indexOf(silver.deletes.field) : -1;
     this.#checkSchema = silver.schema && openSchemaCheck(silver.schema);
     this.#columnOf = openNames(pipeline, known);
+    this.#staysInBronze = (field) =>
+      isClosedToNewFields(pipeline) &&
+      !known.has(field) &&
+      !Object.hasOwn(pipeline.personal ?? {}, this.#columnOf(field) ?? '');
     this.#readOther = ruleReader(silverRule(silver, { type: 'string' }));
     this.values = this.#columns.map(() => null);
   }
@@ -255,7 +264,7 @@ export class Contract {
     const mode = this.#modes.columns;
     let left = 0;
     for (const { path, text, kind } of others) {
-      if (this.#leftOut.has(path)) continue;
+      if (this.#leftOut.has(path) || this.#staysInBronze(path)) continue;
       if (text !== null && this.#isUnreadable(path, text, kind)) continue;
       if (mode !== 'evolve') {
         this.#breach(path, 'campo_novo', kind === 'string' ? JSON.stringify(text) : String(text), mode);

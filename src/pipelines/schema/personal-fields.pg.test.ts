@@ -40,7 +40,12 @@ const define = (
     personal,
     source: { kind: 'http', base: { env: 'X', default: 'http://api.test' }, path: '/' },
     windows: { full: true, every: 'day' },
-    silver: { key: ['id'], ignore, columns: { id: { type: 'long' }, ...Object.fromEntries(columns) } },
+    silver: {
+      key: ['id'],
+      contract: { columns: 'evolve' },
+      ignore,
+      columns: { id: { type: 'long' }, ...Object.fromEntries(columns) },
+    },
   });
 };
 
@@ -56,7 +61,7 @@ const shown = async (table: string, column: string): Promise<string> => {
 };
 
 it.each(['password', 'senha'])(
-  'the field of the personal column %s stays hidden until it is declared',
+  'the field of the personal column %s stays hidden until it is cleared',
   async (name) => {
     await run(name, { [name]: 'password' }, { [name]: 'hidden' });
 
@@ -67,7 +72,7 @@ it.each(['password', 'senha'])(
     expect(await shown(name, 'password')).toBe('hidden');
     expect(await shown(`${name}_historico`, 'password')).toBe('hidden');
 
-    await run(name, { password: 'password' });
+    await run(name, { password: 'password' }, { password: { shown: 'clear' } });
     expect(await shown(name, 'password')).toBe('clear');
   },
 );
@@ -76,7 +81,10 @@ it('hides the text column that takes the misfits of a personal column', async ()
   const text = define('misfit', { pin: 'password' }, { pin: 'masked' });
   const columns = { ...text.silver.columns, pin: { type: 'long', from: 'password' } } as const;
 
-  await fixture.run({ ...text, silver: { ...text.silver, columns, contract: { types: 'evolve' } } });
+  await fixture.run({
+    ...text,
+    silver: { ...text.silver, columns, contract: { columns: 'evolve', types: 'evolve' } },
+  });
 
   expect(await shown('misfit', 'pin__texto')).toBe('hidden');
 });
@@ -121,12 +129,14 @@ it('keeps a mask on a table whose release recorded only its personal columns', a
 it.each([
   ['mistaken', {}],
   ['mistaken_earlier', { 'lastro.personal-fields': null }],
-])('lifts the mask of an undeclared column whose entry alone is removed: %s', async (name, properties) => {
+])('only `clear` lifts the mask of an undeclared column: %s', async (name, properties) => {
   await run(name, {}, { password: 'hidden' });
   await setProperties(fixture.lake, `silver.${name}`, properties);
 
   await run(name);
+  expect(await shown(name, 'password')).toBe('hidden');
 
+  await run(name, {}, { password: { shown: 'clear' } });
   expect(await shown(name, 'password')).toBe('clear');
   expect((await policyOf(`bronze.${name}`)).isRaw).toBeFalsy();
 });
@@ -139,4 +149,14 @@ it('keeps bronze closed if an undeclared personal column is ignored', async () =
 
   await run('dropped');
   expect(await shown('dropped', 'password')).toBe('hidden');
+});
+
+it('a field that the source adds stays in bronze if other areas read silver, unless the contract admits it', async () => {
+  const open = define('reviewed');
+
+  await fixture.run({ ...open, silver: { ...open.silver, contract: undefined } });
+
+  const [row] = await fixture.rows('silver.reviewed');
+  expect(row).toHaveProperty('id');
+  expect(row).not.toHaveProperty('password');
 });

@@ -24,8 +24,6 @@ const fieldSchema = z.object({
   column: z.string(),
   paths: z.array(z.string()),
   shown: z.enum(['masked', 'hidden', 'clear']),
-  /** Set while `personal` names a column that `columns` does not. */
-  isUndeclared: z.boolean().optional(),
 });
 type PersonalField = z.output<typeof fieldSchema>;
 type Mask = [column: string, Pick<PersonalColumn, 'shown'>];
@@ -53,7 +51,6 @@ const recordedFields = ({ metadata }: Table): PersonalField[] => {
       column,
       paths: [path ?? fields?.[column.toLowerCase()] ?? field],
       shown,
-      isUndeclared: path !== undefined,
     };
   });
 };
@@ -77,10 +74,11 @@ const masksAt = (fields: readonly PersonalField[], column: string, path: string)
  * @param planned the table with the columns that it is about to get. Until that commit, readers see the stored ones.
  */
 export const keptMasks = (
-  { silver, personal = {} }: Pipeline,
+  pipeline: Pipeline,
   stored: Table,
   planned: Table,
 ): { masks: Personal; record: string | null } => {
+  const { silver, personal = {} } = pipeline;
   const columns = [stored, planned].flatMap(({ metadata }) => currentSchema(metadata).fields);
   const hasColumn = (column: string): boolean => Object.hasOwn(silver.columns, column);
   const isDeclared = (column: string): boolean => hasColumn(column) || Object.hasOwn(personal, column);
@@ -93,7 +91,7 @@ export const keptMasks = (
     if (hasColumn(column)) return [{ column, paths: sourceFields(silver, column), shown }];
 
     const [path] = undeclared.find(([, name]) => name === column) ?? [];
-    return path === undefined ? [] : [{ column, paths: [path], shown, isUndeclared: true }];
+    return path === undefined ? [] : [{ column, paths: [path], shown }];
   });
 
   const read = [
@@ -104,14 +102,8 @@ export const keptMasks = (
   ];
   const awaitsRemoval = (column: string): boolean =>
     !isDeclared(column) && columns.some(({ name }) => name === column);
-  // Removing only an entry of `personal` lifts its mask, as it does for a declared column.
-  const isLifted = (field: PersonalField): boolean =>
-    field.isUndeclared === true &&
-    !isDeclared(field.column) &&
-    ![...read, ...(silver.ignore ?? [])].some((path) => overlaps(field, path));
   const former = recordedFields(stored)
-    .filter((field) => !isLifted(field))
-    .map(({ isUndeclared: _, ...field }) => ({
+    .map((field) => ({
       ...field,
       paths: field.paths.filter((path) => !read.some((each) => isWithin(path, each))),
     }))
@@ -132,8 +124,13 @@ export const keptMasks = (
     ),
   ];
 
+  // A field that moves to another column takes its mask along. The table remembers it from then on.
+  const moved = parsePersonal(masksOfNewColumns(pipeline, stored)).filter(
+    ([column, { shown }]) => shown !== 'clear' && !Object.hasOwn(personal, column),
+  );
+
   return {
-    masks: Object.fromEntries(mergePersonal(masks.filter(([column]) => !isDeclared(column)))),
+    masks: Object.fromEntries(mergePersonal([...masks.filter(([column]) => !isDeclared(column)), ...moved])),
     record: fields.length > 0 || Object.keys(personal).length > 0 ? JSON.stringify(fields) : null,
   };
 };

@@ -1,7 +1,13 @@
 import { basename } from 'node:path';
 import { scheduledConsolidations } from '../../consolidate/consolidate.ts';
 import { buildDiagram, readStoredLake } from '../../flows/flows.ts';
-import { openSession, printDraftQuery } from '../../lake/lake.ts';
+import {
+  configuredPolicies,
+  findUndeclared,
+  openSession,
+  printDraftQuery,
+  undeclaredText,
+} from '../../lake/lake.ts';
 import { openCommandDeps } from '../../pipelines/pipelines.ts';
 import { type CliContext, withOpened, writeOutput } from '../../platform/cli/context.ts';
 import { type BrokenFile, formatBrokenFile } from '../../platform/cli/declared-files.ts';
@@ -53,7 +59,11 @@ export const planCommand = (context: CliContext, { sql, markdown, json }: PlanOp
     const tables = [...broken.map(brokenPipeline), ...plan.tables];
     if (tables.some(({ state }) => state === 'failed')) context.setExitCode(1);
     if (sql === undefined) {
-      const warnings = await definitionWarnings({ config, env, stored: deps });
+      const undeclared = await findUndeclared(deps.lake, await configuredPolicies(config, deps.pool));
+      const warnings = [
+        ...(await definitionWarnings({ config, env, stored: deps })),
+        ...undeclared.map(undeclaredText),
+      ];
       const stored = markdown && (await readStoredLake({ db: deps.pool, lake: deps.lake }));
       const text = stored
         ? planMarkdown(tables, warnings, buildDiagram(plan.graph, stored))

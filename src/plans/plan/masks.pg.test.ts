@@ -17,6 +17,7 @@ const sales = (personal: string, column = 'cliente') => ({
     more: `personal: { ${personal} }`,
   }),
 });
+const cleared = "cliente: { shown: 'clear' }";
 const copy = (header = '') => ({ 'transforms/gold/copia.sql': `${header}\nSELECT * FROM silver.vendas` });
 
 beforeAll(async () => {
@@ -41,9 +42,8 @@ const lifted = async (changes: Record<string, string>): Promise<unknown> => {
 };
 
 it.each([
-  ['removed', sales(''), 'cliente', 'clear'],
+  ['cleared', sales(cleared), 'cliente', 'clear'],
   ['weakened', sales("cliente: 'masked'"), 'cliente', 'masked'],
-  ['lost in a rename', sales('', 'comprador'), 'comprador', 'clear'],
 ])('lists a mask that is %s, also in the tables that inherit it', async (_, changes, column, after) => {
   const masks = [{ column, before: 'hidden', after }];
 
@@ -56,12 +56,23 @@ it.each(['declassify', 'declassify cliente'])('lists the masks that `-- %s:` lif
   });
 });
 
+it.each([
+  ['removed', sales('')],
+  ['lost in a rename', sales('', 'comprador')],
+])('lifts no mask whose declaration is %s', async (_, changes) => {
+  expect(
+    Object.values((await lifted(changes)) as object)
+      .flat()
+      .filter(Boolean),
+  ).toEqual([]);
+});
+
 it('lists no mask for a field that is only undeclared', async () => {
   expect(await lifted({ 'pipelines/vendas.ts': salesPipeline({ columns: '/* nome */' }) })).toEqual({});
 });
 
 it.each([[[]], [['--markdown']]])('prints a lifted mask with the options %j', async (options) => {
-  await project.edit(sales(''));
+  await project.edit(sales(cleared));
 
   const { stdout } = await project.lastro('plan', ...options);
 

@@ -204,12 +204,14 @@ it('hides the rows and sums that only the planned definition of a source makes p
   expect(stdout).not.toMatch(/2027|sum of/);
 });
 
-it('masks CPFs in a table without personal columns', async () => {
-  const sql = "SELECT 1234567890::BIGINT AS documento, 'de 529.982.247-25' AS nota";
+it('shows no rows of a new table with undeclared CPFs, and masks those in texts', async () => {
+  const { stdout } = await plan({
+    'transforms/x/cpfs.sql': 'SELECT 1234567890::BIGINT AS documento',
+    'transforms/x/notas.sql': "SELECT 'de 529.982.247-25' AS nota",
+  });
 
-  const { stdout } = await plan({ 'transforms/x/cpfs.sql': sql });
-
-  expect(stdout).toContain('+ documento ***.345.678-**, nota de ***.982.247-**');
+  expect(stdout).toContain('documento\n  no rows are shown');
+  expect(stdout).toContain('+ nota de ***.982.247-**');
   expect(stdout).not.toContain('sum of');
 });
 

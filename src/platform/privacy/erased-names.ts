@@ -38,6 +38,15 @@ export const readNameTest = async (db: Db | undefined, keys: readonly string[]):
   return (identifier, name) => hashers.some((hashOf) => stored.has(hashOf(nameIdentity(identifier, name))));
 };
 
+/** Returns the hashes that these suppressions have stored under `namesPlace`. */
+export const readNameHashes = async (db: Db, suppressionIds: readonly string[]): Promise<string[]> => {
+  const { rows } = await db.query<{ hash: string }>(
+    'SELECT DISTINCT unnest(hashes) AS hash FROM erased_records WHERE place = $1 AND suppression_id = ANY ($2)',
+    [namesPlace, suppressionIds],
+  );
+  return rows.map(({ hash }) => hash);
+};
+
 /**
  * Replaces names in a text. Calls `replace` for each sequence of 2 to `maxWords` words, longest first.
  * @param replace gets the sequence's `nameKey` and original text, and returns undefined to leave it unchanged

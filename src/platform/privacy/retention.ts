@@ -54,6 +54,14 @@ export const defaultEvidenceDays = 3_650;
 export const deskEvidenceDays = ({ evidenceRetentionDays, source }: AreaRetention): number | null =>
   evidenceRetentionDays ?? (source === 'mandates' ? defaultEvidenceDays : null);
 
+/** Whether `months` would keep an area's orders for less time than the period that it has. */
+export const shortensPeriod = (area: AreaRetention | undefined, months: number | null): boolean => {
+  if (area?.months == null) return false;
+
+  const withoutPeriod = ((deskEvidenceDays(area) ?? defaultEvidenceDays) * 12) / 365;
+  return (months ?? withoutPeriod) < area.months;
+};
+
 /** Formats a period, such as `5 years` or `18 months`. */
 export const monthsText = (months: number): string =>
   months % 12 === 0 ? counted(months / 12, 'year') : counted(months, 'month');

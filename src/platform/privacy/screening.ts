@@ -43,6 +43,10 @@ export type Verdict = {
   readonly isErasedAgain?: boolean;
   /** The record is new, and is left out or anonymised only because the person was erased with `--block`. */
   readonly isByBlock?: boolean;
+  /** A running suppression has erased records of the person from this place. */
+  readonly wasErasedHere?: boolean;
+  /** The record is new, and is left out or anonymised because its table had the person and has no other key. */
+  readonly isByTable?: boolean;
   /** The record was erased, but is stored again because that erasure has ceased to apply to writes. */
   readonly isAfterEnd?: boolean;
   /**
@@ -69,8 +73,8 @@ export type Screening = ErasedPeople & {
    * `target`. Other tables may have stored rows with that code before it was known to be theirs.
    */
   readonly noteBlockedCode: (suppression: Suppression, target: string) => void;
-  /** Reads what the erasures did in a place. */
-  readonly judgeIn: (place: string) => Promise<Judge>;
+  /** Reads what the erasures did in a place. `original` is the table whose rejected rows it holds. */
+  readonly judgeIn: (place: string, original?: string) => Promise<Judge>;
   /** Counts a record on which the writer has acted. */
   readonly count: (place: string, verdict: Verdict) => void;
   readonly notices: () => string[];
@@ -81,7 +85,10 @@ export type Screening = ErasedPeople & {
 };
 
 type Tally = Request &
-  Pick<Verdict, 'isDeferred' | 'deferredBy' | 'isByBlock' | 'isAfterEnd' | 'isRepeat' | 'afterUnblock'> & {
+  Pick<
+    Verdict,
+    'isDeferred' | 'deferredBy' | 'isByBlock' | 'isByTable' | 'isAfterEnd' | 'isRepeat' | 'afterUnblock'
+  > & {
     readonly isBlocked?: boolean;
     readonly place: string;
     readonly outcome: ReturnOutcome;
@@ -90,7 +97,7 @@ type Tally = Request &
 
 const outcomes = { delete: 'left_out', anonymise: 'anonymised', new: 'stored' } as const;
 
-const readJudge = async (db: Db | undefined, place: string): Promise<Judge> => {
+const readJudge = async (db: Db | undefined, place: string, original: string): Promise<Judge> => {
   const batches = await db?.query<{ id: string; treatment: Treatment; hashes: string[] }>(
     'SELECT suppression_id AS id, treatment, hashes FROM erased_records WHERE place = $1 ORDER BY remembered_at',
     [place],
@@ -104,6 +111,12 @@ const readJudge = async (db: Db | undefined, place: string): Promise<Judge> => {
     [namesPlace],
   );
   const deferred = new Set(keptAll?.rows.map(({ id }) => id));
+
+  const erasing = await db?.query<{ id: string }>(
+    `SELECT DISTINCT suppression_id AS id FROM erased_records WHERE place IN ($1, $2) AND treatment <> 'keep'`,
+    [place, original],
+  );
+  const erasedHere = new Set(erasing?.rows.map(({ id }) => id));
 
   return ({ suppressions }, identities) => {
     for (const suppression of suppressions)
@@ -123,6 +136,7 @@ const readJudge = async (db: Db | undefined, place: string): Promise<Judge> => {
       treatment: 'new',
       suppression: suppressions[0],
       isDeferred: suppressions.every(({ id, hasEnded }) => hasEnded || deferred.has(id)),
+      wasErasedHere: suppressions.some(({ id, hasEnded }) => !hasEnded && erasedHere.has(id)),
     };
   };
 };
@@ -143,6 +157,7 @@ const eraseAgain = 'repeat `lastro erase CPF --reference REFERENCE`';
 type NoticeKind =
   | ReturnOutcome
   | 'deferred'
+  | 'kept_out'
   | 'blocked'
   | 'blocked_anonymised'
   | 'despite_block'
@@ -157,6 +172,7 @@ const noticeKindOf = ({
   isDeferred,
   deferredBy,
   isByBlock,
+  isByTable,
   isAfterEnd,
   afterUnblock,
 }: Tally): NoticeKind => {
@@ -164,11 +180,14 @@ const noticeKindOf = ({
   if (isAfterEnd) return 'after_end';
   if (afterUnblock) return afterUnblock;
   if (isByBlock) return outcome === 'anonymised' ? 'blocked_anonymised' : 'blocked';
+  if (isByTable && outcome === 'left_out') return 'kept_out';
   if (isDeferred) return 'deferred';
   return outcome === 'stored' && isBlocked && place !== 'mandates' ? 'despite_block' : outcome;
 };
 
 const wording: Record<NoticeKind, (records: string, references: string) => string> = {
+  kept_out: (records, references) =>
+    `${records} left out, as the person was erased from this table (${references}): if they are a customer again, run \`lastro suppression REFERENCE --unblock\``,
   blocked: (records, references) => `${records} left out, as the person is blocked (${references})`,
   blocked_anonymised: (records, references) =>
     `${records} anonymised, as the person is blocked (${references}); undeclared columns, and a shortened or unknown name in a text, are unchanged`,
@@ -249,8 +268,8 @@ export const openScreening = async (deps: SuppressionDeps | undefined): Promise<
       void codeNotices.add(
         `${target}: a blocked person (${reference}) has a new code: if other tables got rows with it before this write, ${eraseAgain}`,
       ),
-    judgeIn: async (place) => {
-      const judge = judges.get(place) ?? (await readJudge(deps?.db, place));
+    judgeIn: async (place, original = place) => {
+      const judge = judges.get(place) ?? (await readJudge(deps?.db, place, original));
       judges.set(place, judge);
       return judge;
     },
@@ -260,8 +279,23 @@ export const openScreening = async (deps: SuppressionDeps | undefined): Promise<
     ) => {
       if (treatment === 'keep') return;
 
-      const { isDeferred = false, isByBlock = false, isAfterEnd = false, isRepeat = false } = verdict;
-      const flags = { isBlocked, isDeferred, isByBlock, isAfterEnd, isRepeat, deferredBy, afterUnblock };
+      const {
+        isDeferred = false,
+        isByBlock = false,
+        isByTable = false,
+        isAfterEnd = false,
+        isRepeat = false,
+      } = verdict;
+      const flags = {
+        isBlocked,
+        isDeferred,
+        isByBlock,
+        isByTable,
+        isAfterEnd,
+        isRepeat,
+        deferredBy,
+        afterUnblock,
+      };
       const key = `${id} ${treatment} ${place} ${Object.values(flags)}`;
       const records = (tallies.get(key)?.records ?? 0) + 1;
       tallies.set(key, { id, reference, place, outcome: outcomes[treatment], records, ...flags });

@@ -130,7 +130,7 @@ export type ErasedPeople = {
   readonly ids: readonly string[];
   /**
    * Whether a write to the lake must check legal holds, since a hold can require storing a row that would be dropped.
-   * True if any suppression in `ids` has `isBlocked` or `hasEnded` set.
+   * False only if every person has come back, and none is blocked.
    */
   readonly needsHolds: boolean;
   readonly buckets: ReadonlySet<number>;
@@ -209,7 +209,9 @@ export const readErasedPeople = async (
       .flatMap((cpf) => find(cpf) ?? [])
       .filter(({ cpf }) => text === cpf || new RegExp(cpfPattern(cpf)).test(text));
 
-  const needsHolds = rows.some(({ isBlocked, hasEnded }) => isBlocked || hasEnded);
+  const needsHolds = rows.some(
+    ({ isBlocked, hasEnded, isUnblocked }) => isBlocked || hasEnded || !isUnblocked,
+  );
   const isNameOf = await readNameTest(deps?.db, keys);
   return {
     ids: rows.map(({ id }) => id),

@@ -32,8 +32,8 @@ export const reportsTopic = {
     },
     REPORT_CURRENT_ORDERS: {
       about:
-        "With `dynamodb`, reports also read LASTRO_ORDERS_TABLE, besides the desk's orders and the archive. A report on one order reads one item; any other report scans the table.",
-      schema: z.enum(['off', 'dynamodb']).default('off'),
+        'With `dynamodb`, reports, access answers and erasures also read the orders in LASTRO_ORDERS_TABLE. That is the default if LASTRO_ORDERS_TABLE or LASTRO_ORDERS_MAPPING is set. A report on one order reads one item; any other report scans the table.',
+      schema: z.enum(['off', 'dynamodb']).optional(),
     },
     REPORT_ENGINE: {
       about:

@@ -212,15 +212,18 @@ describe('the subject access report (LGPD, art. 18)', () => {
     expect(run.stderr).not.toContain(person);
   });
 
-  it('a subject access request fails entirely if any data source cannot be read', async () => {
+  it('a subject access request lists a table that cannot be read as to do', async () => {
     const { store } = desk.parts.store;
     const files: string[] = [];
     for await (const { key } of store.list('')) if (key.endsWith('.parquet')) files.push(key);
     expect(files.length).toBeGreaterThan(0);
     for (const key of files) await store.remove(key);
     const answer = await asked({ document: person, purpose });
-    expect(answer).toMatchObject({ status: 500, body: { type: '/problems/internal' } });
-    expect(answer.text).not.toContain(person);
+    expect(answer).toMatchObject({ status: 200, body: { currentOrders: [{}] } });
+    expect(answer.body.toDo).toContainEqual({
+      place: archivedOrdersTable,
+      text: expect.stringContaining('not searched'),
+    });
   });
 });
 

@@ -1,7 +1,8 @@
 import { mkdtempDisposable, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Pool } from 'pg';
-import { openConfiguredLake } from '../../lake/lake.ts';
+import { archivedOrdersTable } from '../../archive/archive.ts';
+import { aroundDamage, damageOf, findDamagedTables, openConfiguredLake } from '../../lake/lake.ts';
 import { withOpened } from '../../platform/cli/context.ts';
 import type { Config } from '../../platform/config.ts';
 import { ExpectedError } from '../../platform/errors.ts';
@@ -21,9 +22,10 @@ import { requireLinks, withLakeAliases } from '../lake-aliases.ts';
 import { lookUpPerson } from '../lookup.ts';
 import { publicationRecipients, recipientsOfPerson } from '../recipients.ts';
 import { findPerson } from '../stages.ts';
-import { searchesDynamoDb } from '../unarchived-orders.ts';
+import { searchesDynamoDb, unreadOrdersText } from '../unarchived-orders.ts';
 import { withPeriodsInForce } from '../wording.ts';
 import { type ArchivedOrder, auditedResources, notRecorded, readsOf } from './readers.ts';
+import { answerChecks, answerToDo } from './to-do.ts';
 
 export type SubjectDeps = {
   readonly db: Pool;
@@ -76,8 +78,8 @@ export const parseSubjectRequest = (body: unknown): { cpf: string; purpose: stri
 /**
  * Collects all data held on one person: orders, mandates, the archive, the lake, and reports issued about
  * them (LGPD, Lei 13.709/2018, art. 18, I, II and VII). The access is audited under the person's opaque id
- * before anything is read. If any part cannot be read the whole request fails, because omitting it would
- * imply that no data exists there.
+ * before anything is read. A lake table that cannot be read is listed under `toDo`. If any other part
+ * cannot be read the whole request fails, because omitting it would imply that no data exists there.
  */
 export const subjectReport = async (
   deps: SubjectDeps,
@@ -105,13 +107,16 @@ export const subjectReport = async (
         : error;
     });
     const person = await lookUpPerson(openJournal(config, db, lake.store), { cpf, at });
-    const { publications, ...holdings } = await findPerson({
-      ...(await withLakeAliases({ config, db, lake }, person)),
-      db,
-      config,
-      lake,
-      archivedRows: archiveReader(deps, cpf, signal),
-    });
+    await findDamagedTables(lake);
+    const { publications, ...holdings } = await aroundDamage(lake, async () =>
+      findPerson({
+        ...(await withLakeAliases({ config, db, lake }, person)),
+        db,
+        config,
+        lake,
+        archivedRows: damageOf(lake).has(archivedOrdersTable) ? noRows : archiveReader(deps, cpf, signal),
+      }),
+    );
     const resources = await auditedResources(db, person, holdings.archive.orders as ArchivedOrder[]);
     const tables = holdings.lake.map(({ table }) => table);
     const database = withPeriodsInForce(holdings.database, config);
@@ -123,6 +128,8 @@ export const subjectReport = async (
       database,
       recipients: [...recipientsOfPerson(holdings, config), ...publicationRecipients(publications)],
       reads: await readsOf(db, [...resources, ...tables]),
+      toDo: answerToDo(holdings, config, await unreadOrdersText(db, config)),
+      toCheck: answerChecks(holdings, config),
       notes: notesFor(config),
     };
   });
@@ -145,6 +152,8 @@ export const findAudited = async (
 
   return { resources: await auditedResources(db, person, archived.rows as ArchivedOrder[]), notRecorded };
 };
+
+const noRows: Search['archivedRows'] = async () => ({ rows: [], snapshotId: null });
 
 const archiveReader =
   (deps: SubjectDeps, cpf: string, signal: AbortSignal): Search['archivedRows'] =>

@@ -2,10 +2,9 @@ import { buffer } from 'node:stream/consumers';
 import { type CliContext, write } from '../../platform/cli/context.ts';
 import { checkOutputPath, operatorOf, withReportDeps } from '../../reports/reports.ts';
 import { jsonReport, writeDocument } from '../command-output.ts';
-import { sharedCodesText, unsearchedText } from '../unsearched-text.ts';
+import { sharedCodesText, unattributedText } from '../unsearched-text.ts';
 import { parseSubjectRequest, subjectReport } from './answer.ts';
 import { answerDocument } from './document.ts';
-import { answerToDo } from './to-do.ts';
 
 export type SubjectOptions = { purpose: string; out?: string; force?: boolean; json?: boolean };
 
@@ -21,15 +20,15 @@ export const subjectCommand = async (
     const request = parseSubjectRequest({ document, purpose });
     const found = await subjectReport(deps, operatorOf(purpose), request, context.signal);
 
-    for (const { place, text } of answerToDo(found, deps.config)) {
-      await write(context.stderr, `to do: ${place}: ${text}\n`);
-    }
+    for (const { place, text } of found.toDo) await write(context.stderr, `to do: ${place}: ${text}\n`);
+    for (const { place, text } of found.toCheck) await write(context.stderr, `check: ${place}: ${text}\n`);
+    if (found.toDo.length > 0) context.setExitCode(1);
 
     const text = jsonReport(found);
     if (out === '-') return write(context.stdout, text);
 
     const shared = sharedCodesText(found.sharedCodes);
-    for (const line of [...shared, ...unsearchedText(found.unsearched)])
+    for (const line of [...shared, ...unattributedText(found.unsearched)])
       await write(context.stderr, `${line}\n`);
     await writeDocument(
       context,

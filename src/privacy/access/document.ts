@@ -20,6 +20,7 @@ import {
   unlinkedRowsNote,
 } from '../wording.ts';
 import type { SubjectReport } from './answer.ts';
+import { banksTables } from './banks-tables.ts';
 import { readActions } from './readers.ts';
 
 // The answer as the person receives it. It takes only fields that are the person's own: no free text, file name or
@@ -190,13 +191,6 @@ const decisionsSection = ({ creditDecisions }: SubjectReport): Section => ({
     variables.map(({ label, value }) => `${label}: ${valueWords(value)}`).join('; '),
   ]),
 });
-
-/**
- * Returns the lake tables to list as the bank's business data. Internal copies (such as raw or rejected rows) and
- * tables of orders are left out, because the document lists them separately.
- */
-export const banksTables = (lake: SubjectReport['lake']): SubjectReport['lake'] =>
-  lake.filter(({ table, isInternalCopy }) => !isInternalCopy && !/^(gold\.envelopes|ordens\.)/.test(table));
 
 const tableWords = ({ table, about }: { table: string; about: string | null }): string => about ?? table;
 

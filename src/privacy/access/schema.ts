@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { reportSchema } from '../../reports/reports.ts';
+import { summaryLineSchema } from '../summary-line.ts';
 
 const held = z.array(z.unknown());
 
@@ -48,6 +49,14 @@ export const subjectReportSchema = z
       .describe(
         "Lake tables with rows that have the person's name or e-mail address, but nobody's CPF or code.",
       ),
+    codeRows: held
+      .readonly()
+      .optional()
+      .describe("Lake tables with one of the person's codes in a column that declares no link."),
+    toDo: z
+      .array(summaryLineSchema)
+      .describe('The records that the answer is known to lack. It is complete only if this is empty.'),
+    toCheck: z.array(summaryLineSchema).describe('What to look at before sending the answer.'),
     recipients: held.describe("The systems that were sent the person's data."),
     reads: held.describe('Who read or exported the records that name the person, newest first.'),
     notes: z.array(z.string()),
@@ -68,6 +77,8 @@ export const subjectReportSchema = z
         database: [],
         store: [],
         lake: [],
+        toDo: [],
+        toCheck: [],
         recipients: [],
         reads: [],
         notes: [],

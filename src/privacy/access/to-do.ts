@@ -2,13 +2,13 @@ import { erasureAdvice } from '../../lake/lake.ts';
 import type { Config } from '../../platform/config.ts';
 import { bankNameOf } from '../../platform/settings/documents.ts';
 import { counted } from '../../shared/wording/counted.ts';
+import type { Holdings } from '../stages.ts';
+import type { SummaryLine } from '../summary-line.ts';
 import { dynamoDbPlace, incompleteItemsText } from '../unarchived-orders.ts';
-import { possibleRowsText } from '../unsearched-text.ts';
-import type { SubjectReport } from './answer.ts';
-import { banksTables } from './document.ts';
+import { codeRowsText, possibleRowsText } from '../unsearched-text.ts';
+import { banksTables } from './banks-tables.ts';
 
-type ToDo = { readonly place: string; readonly text: string };
-type Holding = SubjectReport['lake'][number];
+type Holding = Holdings['lake'][number];
 
 const missingValues = ({
   rows,
@@ -49,42 +49,50 @@ const missingGround = ({ personal, sourceGrounds }: Holding): string[] =>
         'the answer says "Base legal: Não declarada"; give its CPF column a "ground" (docs/reference/access-policies.md)',
       ];
 
-/** What the officer must fix or add before sending an answer. */
-export const answerToDo = (
-  { lake, unreadable = [], possibleRows = [], archive: { skipped } }: SubjectReport,
-  config: Config,
-): ToDo[] => {
-  const lines = banksTables(lake).flatMap((holding) =>
-    [...missingValues(holding), ...missingColumns(holding), ...missingGround(holding)].map((text) => ({
-      place: holding.table,
-      text,
-    })),
-  );
+type Found = Pick<Holdings, 'lake' | 'unreadable' | 'possibleRows' | 'codeRows' | 'archive'>;
 
-  for (const found of possibleRows) {
-    lines.push({
-      place: found.table,
-      text: `${possibleRowsText(found)}; read them with \`lastro sql\`, and add those that are the person's`,
-    });
-  }
-  for (const { table, problem } of unreadable) {
-    lines.push({
+const linesOf = ({ lake }: Found, textsOf: (holding: Holding) => string[]): SummaryLine[] =>
+  banksTables(lake).flatMap((holding) => textsOf(holding).map((text) => ({ place: holding.table, text })));
+
+const possibleLine = (found: NonNullable<Found['possibleRows']>[number]): SummaryLine => ({
+  place: found.table,
+  text: `${possibleRowsText(found)}; read them with \`lastro sql\`, and add those that are the person's`,
+});
+
+/**
+ * The records that an answer is known to lack.
+ * @param unreadOrders why DynamoDB was not searched, if it should have been
+ */
+export const answerToDo = (found: Found, config: Config, unreadOrders: string | undefined): SummaryLine[] => {
+  const { unreadable = [], possibleRows = [], codeRows = [] } = found;
+  const { skipped } = found.archive;
+  const incomplete =
+    skipped && incompleteItemsText(skipped.count, skipped.items?.map(({ key }) => key) ?? []);
+
+  return [
+    ...linesOf(found, (holding) => [...missingValues(holding), ...missingColumns(holding)]),
+    ...possibleRows.filter(({ withAddress }) => withAddress).map(possibleLine),
+    ...codeRows.map((each) => ({ place: each.table, text: codeRowsText(each) })),
+    ...unreadable.map(({ table, problem }) => ({
       place: table,
-      text: `not searched, because ${problem}; search it with the engine that writes it`,
-    });
-  }
-  if (skipped) {
-    const keys = skipped.items?.map(({ key }) => key) ?? [];
-    lines.push({
-      place: dynamoDbPlace + config.LASTRO_ORDERS_TABLE,
-      text: incompleteItemsText(skipped.count, keys),
-    });
-  }
-  if (bankNameOf(config) === undefined) {
-    lines.push({
-      place: 'BANK_NAME',
-      text: `it is not set, so the answer names ${config.BANK_NAME} as the controller`,
-    });
-  }
-  return lines;
+      text: `not searched, because ${problem}; repair the unreadable table, or search it with the engine that writes it`,
+    })),
+    ...[unreadOrders ?? [], incomplete ?? []]
+      .flat()
+      .map((text) => ({ place: dynamoDbPlace + config.LASTRO_ORDERS_TABLE, text })),
+  ];
+};
+
+/** What the officer should look at before sending an answer, although it lacks no record that is known to be the person's. */
+export const answerChecks = (found: Found, config: Config): SummaryLine[] => {
+  const unnamed = {
+    place: 'BANK_NAME',
+    text: `it is not set, so the answer names ${config.BANK_NAME} as the controller`,
+  };
+
+  return [
+    ...linesOf(found, missingGround),
+    ...(found.possibleRows ?? []).filter(({ withAddress }) => !withAddress).map(possibleLine),
+    ...(bankNameOf(config) === undefined ? [unnamed] : []),
+  ];
 };

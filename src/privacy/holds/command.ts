@@ -16,7 +16,7 @@ import { readDocument } from '../../shared/written/document.ts';
 import type { Installation } from '../contract.ts';
 import { erasuresLeftBy, type IncompleteErasure } from '../receipt/receipts.ts';
 import { placeHold, releaseHold } from './holds.ts';
-import { countOrders, type Match, matchOf, ordersOfContract } from './matches.ts';
+import { countOrders, isOnlyContract, type Match, matchOf, ordersOfContract } from './matches.ts';
 
 export type HoldOptions = {
   reason?: string;
@@ -120,6 +120,11 @@ const place = async (
     throw new ExpectedError(
       `nothing was changed: an area takes one hold, and ${subject} has one. Hold the disputed orders, companies or people instead`,
       1,
+    );
+  }
+  if (await isOnlyContract(site, { kind, subject })) {
+    throw new ExpectedError(
+      `nothing was changed: that is a contract number, and no ${kind} has it as its id. Run \`lastro hold ${shellWord(subject)} --kind contract --reason TEXT\``,
     );
   }
   if (dryRun || holds.some((hold) => hold.reason === reason)) {

@@ -94,7 +94,7 @@ it.each([
   await hold(subject);
 
   expect(await desk.erase(her)).toMatchObject({
-    exitCode: 1,
+    exitCode: 0,
     holds: [{ kind, kept: [{ id: expect.stringContaining(`guarda_legal.c_${kind}`) }] }],
   });
   expect(await heldNotes(her)).toEqual([subject]);
@@ -118,8 +118,8 @@ it('keeps a dropped column, nested values, and a row that names her in a text', 
 });
 
 it.each([
-  { table: 'e.copied', her: cpfNumber(9), notice: 'left out' },
-  { table: 'e.released', her: cpfNumber(10), notice: 'accepted as new' },
+  { table: 'e.copied', her: cpfNumber(9), notice: 'left out, as erased before' },
+  { table: 'e.released', her: cpfNumber(10), notice: 'left out, as the person was erased from this table' },
 ])(
   'a row that left $table under a hold is $notice after the final erasure',
   async ({ table, her, notice }) => {

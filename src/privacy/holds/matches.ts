@@ -4,7 +4,6 @@ import { findArchivedOrders, loadAreaCommands, type OrderKey } from '../../archi
 import { withLakeDeps } from '../../lake/lake.ts';
 import type { Hold } from '../../platform/privacy/holds.ts';
 import { counted } from '../../shared/wording/counted.ts';
-import { documentSpellings } from '../../shared/written/document.ts';
 import type { Installation } from '../contract.ts';
 
 export type HoldSubject = Pick<Hold, 'kind' | 'subject'>;
@@ -32,31 +31,6 @@ export const ordersOfContract = async (site: Installation, contractId: string): 
 export const countOrders = ({ desk, archived }: ContractOrders): number =>
   new Set([...desk, ...(archived ?? [])]).size;
 
-/** Whether a mandate or an order may name a person, or a company or one of its branches. */
-const mayBeKnown = async (site: Installation, { kind, subject }: HoldSubject): Promise<boolean> => {
-  const prefix = kind === 'company' ? subject.slice(0, 8) : subject;
-  const places = [
-    ['mandatos', 'chave'],
-    ['pessoas_mandato', 'documento'],
-    ['envelopes', 'requisitante_id'],
-    ['partes', 'documento'],
-    ['participantes', 'documento'],
-  ];
-  const tests = places.map(
-    ([table, column]) => `EXISTS (SELECT FROM ${table} WHERE starts_with(${column}, $1))`,
-  );
-  const { rowCount } = await site.db.query(`SELECT WHERE ${tests.join(' OR ')}`, [prefix]);
-  if (rowCount === 1) {
-    return true;
-  }
-
-  const keys = documentSpellings(subject).flatMap((value): OrderKey[] => [
-    { kind: 'requisitante', value },
-    { kind: 'participante', value },
-  ]);
-  return (await archivedOrders(site, keys))?.length !== 0;
-};
-
 /** `matchesNothing` is set only if that is known. */
 export type Match = { readonly matchesNothing: boolean; readonly text?: string };
 
@@ -79,16 +53,29 @@ const contractMatch = (orders: ContractOrders): Match => {
       };
 };
 
-/** Says how many orders a contract has, and whether any other subject matches nothing. */
+/** Whether what is given as the id of an order or an area is known only as a contract number. */
+export const isOnlyContract = async (
+  site: Installation,
+  { kind, subject }: HoldSubject,
+): Promise<boolean> => {
+  if (kind !== 'order' && kind !== 'area') return false;
+
+  const { kindOfId } = await loadAreaCommands();
+  return (
+    (await kindOfId(site, subject)) === undefined && countOrders(await ordersOfContract(site, subject)) > 0
+  );
+};
+
+/** Says how many orders a contract has, and whether an order or an area matches nothing. */
 export const matchOf = async (site: Installation, held: HoldSubject): Promise<Match> => {
   const { kind, subject } = held;
   if (kind === 'contract') {
     return contractMatch(await ordersOfContract(site, subject));
   }
 
+  // Any lake table may have a person or a company, so only a search of them all could show that none does.
   if (kind === 'person' || kind === 'company') {
-    const text = 'matches no mandate and no party to an order yet; the lake was not searched';
-    return (await mayBeKnown(site, held)) ? { matchesNothing: false } : { matchesNothing: true, text };
+    return { matchesNothing: false };
   }
 
   const { kindOfId } = await loadAreaCommands();

@@ -195,7 +195,17 @@ const release: Step = async (world) => {
 const period: Step = async (world, present) => {
   const [area, years] = [world.pick(areas), world.pick([3, 5, 15])];
   if (world.pick([true, false, false])) {
-    await site.lastro('archive', 'area', area, '--retention-months', String(years * 12));
+    const isShorter = years < (world.periods.get(area)?.years ?? 0);
+    const { exitCode } = await site.attempt(
+      'archive',
+      'area',
+      area,
+      '--retention-months',
+      String(years * 12),
+    );
+    expect(exitCode).toBe(isShorter ? 1 : 0);
+    if (isShorter) return [];
+
     if (world.periods.get(area)?.years !== years) world.periods.set(area, { years, isConfirmed: false });
     return [];
   }

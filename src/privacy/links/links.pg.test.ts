@@ -86,10 +86,14 @@ it('names what it could not search, and finds her by links that are declared aft
   await bank.load('core.totais', ['dia,total', '1,770077']);
 
   const first = await bank.erase(zilda);
+  expect(first).toMatchObject({
+    exitCode: 1,
+    toDo: [
+      { place: 'core.contratos', text: expect.stringMatching(/^2 rows with one of.*via=core.clientes/) },
+    ],
+  });
   expect(erasureText(first).match(/^not searched: .*/gm)).toEqual([
-    expect.stringMatching(/core.contratos \(3 rows\).*via=core.clientes/),
     expect.stringContaining('core.pagamentos (4 rows): no CPF'),
-    expect.stringContaining('1 other table'),
   ]);
   expect(first.lake.unlinked).toContain('core.totais');
 
@@ -116,7 +120,7 @@ it('a hold that precedes the links keeps her linked rows, even after her custome
   expect(await bank.load('core.pagamentos', ['id,contrato,nota', '9,R1,x'], '--replace')).toContain(
     'keeps 2 removed rows',
   );
-  expect(await bank.erase(zilda)).toMatchObject({ exitCode: 1, lake: { erased: [] } });
+  expect(await bank.erase(zilda)).toMatchObject({ exitCode: 0, lake: { erased: [] } });
 
   await bank.lastro('hold', zilda, '--release');
   expect(await bank.erase(zilda)).toMatchObject({ exitCode: 0 });
@@ -134,7 +138,7 @@ it('a block keeps out her new codes and their rows, but not retained rows or men
       ['N1,5,1,2001-01-01', 'N2,5,1,2999-01-01'],
       ...declarations.contratos,
       '--retain',
-      'fim:30',
+      'fim:30:unlinked',
     ),
     await bank.reload('pagamentos', ['5,N1,nova']),
   ];
@@ -200,18 +204,25 @@ it('a linked row about two people must say whose each name is; her answer and he
   expect(await bank.lines('FROM core.teds')).toEqual(['1,,2,,Regina,99.00']);
 });
 
-it('names the personal columns that anonymising leaves in a row with two CPFs, until they are declared', async () => {
+it('refuses a declaration that would leave her name, and lists the row as to do if the policy file has it', async () => {
   const rows = ['de,para,nome_de', `${zilda},${regina},Zilda`];
-  const warning = 'does not say whose data is in nome_de';
+  const doubt = 'does not say whose data is in nome_de';
+  const flags = ['--table', 'core.teds', '--personal', 'de:anonymise,para:anonymise,nome_de'];
+  expect(
+    (await bank.attempt('load', await bank.file('teds.csv', rows.join('\n')), ...flags)).error,
+  ).toContain(doubt);
 
-  expect(await bank.load('core.teds', rows, '--personal', 'de:anonymise,para:anonymise,nome_de')).toContain(
-    warning,
-  );
-  expect(erasureText(await bank.erase(zilda))).toContain(warning);
+  const party = { erase: 'anonymise' };
+  await bank.setPolicy('core.teds', { de: party, para: party, nome_de: 'hidden' });
+  await bank.load('core.teds', rows);
+  expect(await bank.erase(zilda)).toMatchObject({
+    exitCode: 1,
+    toDo: [{ text: expect.stringContaining(doubt) }],
+  });
+  expect(await bank.lines('FROM core.teds')).toEqual(rows.slice(1));
 
-  expect(await bank.load('core.teds', rows, '--replace', '--personal', 'de:with=nome_de')).not.toContain(
-    warning,
-  );
+  await bank.setPolicy('core.teds', { de: { ...party, with: ['nome_de'] }, para: party, nome_de: 'hidden' });
+  expect(await bank.erase(zilda)).toMatchObject({ exitCode: 0 });
   expect(await bank.lines('FROM core.teds')).toEqual([`,${regina},`]);
 });
 
@@ -313,7 +324,7 @@ it(
       'conta:delete:via=core.titulares',
     );
 
-    const listed = { exitCode: 1, lake: { sharedCodes: [{ table: 'core.saldos', code: 'J', rows: 1 }] } };
+    const listed = { exitCode: 0, lake: { sharedCodes: [{ table: 'core.saldos', code: 'J', rows: 1 }] } };
     expect([await bank.erase(zilda), await bank.erase(zilda)]).toMatchObject([listed, listed]);
     expect(await bank.lines('SELECT n FROM core.saldos')).toEqual(['2', '4', '9']);
   },
@@ -339,11 +350,7 @@ it("a guarantor's erasure leaves the borrower's contract and payments", long, as
 
 it('a retained contract stays hers after her customer row is erased', long, async () => {
   await bank.loadDeclared();
-  await bank.reload('contratos', [], ...declarations.contratos, '--retain', 'fim:30');
-
-  expect(erasureText(await bank.erase(zilda, '--dry-run'))).toContain(
-    'core.contratos does not keep the rows of core.pagamentos',
-  );
+  await bank.reload('contratos', [], ...declarations.contratos, '--retain', 'fim:30:unlinked');
 
   const retained = { lake: { remaining: [{ table: 'core.contratos', ground: 'retention', rows: 1 }] } };
   expect([await bank.erase(zilda), await bank.erase(zilda)]).toMatchObject([retained, retained]);
@@ -381,35 +388,30 @@ it(
   },
 );
 
-it("names an unlinked column that has her code in somebody else's row", async () => {
+it("her code in an unlinked column is to do, until the officer says that it is somebody else's", async () => {
   await bank.loadDeclared('clientes');
   const rows = ['cod_cliente,cod_cliente_favorecido,n', '2,770077,1', '770077,770077,2', '2,2,770077'];
   await bank.load('core.teds', rows, ...declarations.contratos);
+  const toDo = [{ place: 'core.teds', text: expect.stringMatching(/^1 row .* in cod_cliente_favorecido/) }];
 
-  expect(erasureText(await bank.erase(zilda)).match(/^not searched: .*/gm)).toEqual([
-    expect.stringContaining('core.teds (1 row). If cod_cliente_favorecido says'),
-  ]);
+  expect(await bank.erase(zilda)).toMatchObject({ exitCode: 1, toDo });
+  expect(await bank.lastro('report', 'erasure', 'L1')).toMatchObject({ isComplete: false, toDo });
+
+  expect(await bank.erase(zilda, '--not-theirs', 'core.teds')).toMatchObject({ exitCode: 0 });
+  expect(await bank.erase(zilda)).toMatchObject({ exitCode: 0 });
+  expect(await bank.lastro('report', 'erasure', 'L1')).toMatchObject({ isComplete: true });
 });
 
-it('a restore to before a link reopens her receipt, until the link and the erasure are repeated', async () => {
+it('a restore to before a link declares it again, and repeats her erasure along it', async () => {
   await bank.loadDeclared('clientes');
   await bank.reload('contratos');
   const restore = await bank.snapshots.take();
-  const linkAndErase = async () => {
-    await bank.reload('contratos', [], ...declarations.contratos);
-    await bank.erase(zilda);
-  };
-  const receipt = () => bank.lastro('report', 'erasure', 'L1');
+  await bank.reload('contratos', [], ...declarations.contratos);
+  await bank.erase(zilda);
 
-  await linkAndErase();
   await restore();
   await bank.lastro('database', 'restored', '--reason', 'test');
-  expect(await receipt()).toMatchObject({
-    isComplete: false,
-    kept: [{ id: 'core.contratos', ground: 'pending' }],
-  });
 
-  await linkAndErase();
-  expect(await receipt()).toMatchObject({ isComplete: true });
   expect(await bank.lines('SELECT contrato FROM core.contratos')).toEqual(['R1']);
+  expect(await bank.lastro('report', 'erasure', 'L1')).toMatchObject({ isComplete: true });
 });

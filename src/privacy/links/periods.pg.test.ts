@@ -24,22 +24,21 @@ const long = { tags: ['long'] };
 
 const retainContracts = (period: string): Promise<string> => bank.reload('contratos', [], '--retain', period);
 
-it("--retain alone sets a declared table's period, which keeps the borrower only if it is linked", async () => {
+it("--retain alone sets a declared table's period, which also keeps the borrower and the payments, unless it is unlinked", async () => {
   await bank.loadDeclared();
 
-  await retainContracts('fim:30:linked');
+  await retainContracts('fim:30');
   const linked = await bank.erase(zilda, '--dry-run');
-  expect(linked).toMatchObject({ exitCode: 1, needsAction: false, toDo: [] });
+  expect(linked).toMatchObject({ exitCode: 0, toDo: [] });
+  expect(linked.lake.remaining).toContainEqual(
+    expect.objectContaining({ table: 'core.pagamentos', rows: 1 }),
+  );
   expect(erasureText(linked)).toContain(
     'core.clientes: 1 row, linked to rows of core.contratos whose retention period ends on 2999-01-31',
   );
 
-  expect(await retainContracts('fim:30')).toContain('no longer keeps linked rows');
-  const plain = await bank.erase(zilda, '--dry-run');
-  expect(plain.lake.remaining).toMatchObject([{ table: 'core.contratos' }]);
-  expect(erasureText(plain)).toMatch(
-    /^check: .* does not keep the person's rows in core.clientes, .*:linked/m,
-  );
+  await retainContracts('fim:30:unlinked');
+  expect((await bank.erase(zilda, '--dry-run')).lake.remaining).toMatchObject([{ table: 'core.contratos' }]);
 });
 
 it("table delete counts retained rows, and a load counts those that the table's period would delete", async () => {
@@ -73,7 +72,7 @@ it(
     const link = { shown: 'clear', erase: 'delete', via: 'core.clientes' };
 
     expect(await load('fim:30')).toContain('it needs --personal');
-    expect(await load('fim:30:link')).toContain('COLUMN:DAYS:linked');
+    expect(await load('fim:30:link')).toContain('COLUMN:DAYS[:linked|unlinked]');
 
     await bank.setPolicy('core.contratos', { cod_cliente: { ...link, retain: { from: 'fim', days: 1 } } });
     expect(await load('fim:30')).toContain('the policy file sets the period');

@@ -127,6 +127,9 @@ const keptSection = (
   };
 };
 
+const namesakesNote =
+  'Há na base analítica registros com o seu nome, mas sem CPF, código nem e-mail. Eles não foram eliminados, pois podem ser de um homônimo. Você pode pedir ao controlador que os verifique.';
+
 const blockNotes = ({ blockedAt }: Receipt): string[] =>
   blockedAt
     ? [
@@ -198,7 +201,7 @@ export const receiptDocument = (
       ...blockNotes(receipt),
       'Este comprovante abrange os sistemas de ordens de assinatura e a base analítica, e não outros sistemas do controlador.',
       unlinkedRowsNote,
-      namedRowsNote,
+      ...(receipt.namesakes ? [namesakesNote] : [namedRowsNote]),
       'Textos livres que citam você sem o CPF, o nome completo ou o e-mail cadastrados podem ter permanecido.',
       'Na base analítica, um texto livre, como a descrição de uma transferência, pode ainda citar o seu nome.',
       ...sourceOrderNotes(receipt),

@@ -43,16 +43,21 @@ export const reopenReceipts = async (
 
   for (const table of changed) {
     const pending: KeptRecord = { place: 'lake', id: table, ground: 'pending', until: null, holds: [] };
+    const toDo = {
+      place: table,
+      text: 'a restore changed its declaration; declare it as before, and erase again',
+    };
     await db.query(
       `WITH reopened AS (
          UPDATE erasure_receipts r SET outcome = r.outcome || jsonb_build_object(
-           'kept', (r.outcome->'kept') || $4::jsonb, 'remaining', ((r.outcome->'remaining') - $5::text) || to_jsonb($5::text))
+           'kept', (r.outcome->'kept') || $4::jsonb, 'remaining', ((r.outcome->'remaining') - $5::text) || to_jsonb($5::text),
+           'toDo', coalesce(r.outcome->'toDo', '[]') || $6::jsonb)
          FROM erasure_receipts undone
          WHERE undone.reference = $1 AND undone.erased_at = $2 AND undone.outcome->'erasedByTable' ? $3
            AND r.person_ids && undone.person_ids AND r.erased_at >= undone.erased_at AND NOT r.outcome->'kept' @> $4::jsonb
          RETURNING r.*)
        INSERT INTO journal_entries (kind, body) SELECT 'privacy.receipt', to_jsonb(reopened) FROM reopened`,
-      [reference, at, table, JSON.stringify([pending]), `lake ${table}`],
+      [reference, at, table, JSON.stringify([pending]), `lake ${table}`, JSON.stringify([toDo])],
     );
   }
 };

@@ -1,8 +1,9 @@
 import { archivedOrdersTable } from '../../archive/archive.ts';
 import type { Hold } from '../../platform/privacy/holds.ts';
 import type { DatabaseFinding } from '../../platform/privacy/search.ts';
-import { documentsPlace, followsOrders } from '../leftovers.ts';
+import { documentsPlace, isOwnCopy, unsettledTables } from '../leftovers.ts';
 import type { ErasureResult } from '../result.ts';
+import type { SummaryLine } from '../summary-line.ts';
 
 /** A record that an erasure kept. `id` is an order's id, a company's CNPJ or a table's name, and never a person's. */
 export type KeptRecord = {
@@ -42,6 +43,12 @@ export type Outcome = {
   /** The description of each lake table in which rows were erased or retained, by table name. */
   readonly descriptions?: ErasureResult['lake']['descriptions'];
   readonly wereUnarchivedOrdersSearched?: boolean;
+  /** What somebody must still do. Builds and refreshes take their lines off it. Absent in runs of 0.11.0 and earlier. */
+  readonly toDo?: readonly SummaryLine[];
+  /** The tables with rows that have only the person's name. They are not erased, and the receipt says so. */
+  readonly namesakes?: readonly string[];
+  /** The tables whose rows with the person's e-mail address or code the officer found to be somebody else's. */
+  readonly notTheirs?: readonly string[];
 };
 
 const keptByLaw = (
@@ -102,7 +109,7 @@ export const keptRecords = (result: ErasureResult, general: readonly string[]): 
   const { desk, mandates, lake, remaining } = result;
   const tables = lake.remaining.filter(
     (each) =>
-      !followsOrders(each, lake) &&
+      !isOwnCopy(each, lake) &&
       each.table !== archivedOrdersTable &&
       remaining.some(({ place }) => place === `lake ${each.table}`),
   );
@@ -119,8 +126,7 @@ export const keptRecords = (result: ErasureResult, general: readonly string[]): 
       };
     }),
     ...archiveRecords(result),
-    ...lake.unsearched.filter(({ needsPath }) => needsPath).map(({ table }) => pendingRecord('lake', table)),
-    ...(lake.unreadable ?? []).map(({ table }) => pendingRecord('lake', table)),
+    ...unsettledTables(lake).map(({ table }) => pendingRecord('lake', table)),
     ...mandates.kept.map(({ record, ground, holds = [] }): KeptRecord => {
       const id = record === 'a person' ? null : record;
       return { place: 'mandates', id, ground, until: null, holds: [...new Set([...holds, ...general])] };
@@ -162,11 +168,16 @@ export const keptByHolds = (
     return kept.length > 0 || general.includes(id) ? [{ id, kind, reason, since, kept }] : [];
   });
 
-const awaitedBuilds = ({ remaining }: ErasureResult['lake']): string[] => {
-  const pending = remaining.filter(({ ground }) => !['retention', 'legal_hold', 'shared'].includes(ground));
+const awaitedBuilds = (lake: ErasureResult['lake']): string[] => {
+  const unsettled = unsettledTables(lake).map(({ table }) => table);
+  const pending = lake.remaining.filter(
+    ({ ground }) => !['retention', 'legal_hold', 'shared'].includes(ground),
+  );
 
   return [...Map.groupBy(pending, ({ table }) => table)]
-    .filter(([, reasons]) => reasons.every(({ ground }) => ground === 'rebuild'))
+    .filter(
+      ([table, reasons]) => !unsettled.includes(table) && reasons.every(({ ground }) => ground === 'rebuild'),
+    )
     .map(([table]) => table);
 };
 
@@ -176,6 +187,10 @@ export const outcomeOf = (result: ErasureResult, kept: readonly KeptRecord[], is
   const placesOf = (locations: readonly { place: string }[]): string[] => [
     ...new Set(locations.map(({ place }) => place.replace(/^(store [^/]+\/).*/, '$1'))),
   ];
+
+  const namesakes = (lake.possibleRows ?? []).flatMap(({ table, withAddress }) =>
+    withAddress ? [] : [table],
+  );
 
   return {
     erased: {
@@ -193,6 +208,8 @@ export const outcomeOf = (result: ErasureResult, kept: readonly KeptRecord[], is
     kept,
     awaitedBuilds: awaitedBuilds(lake),
     ...(lake.kept.length > 0 && { keptOnGrounds: lake.kept }),
+    ...(namesakes.length > 0 && { namesakes }),
+    ...(lake.notTheirs && { notTheirs: lake.notTheirs }),
     ...(lake.descriptions && { descriptions: lake.descriptions }),
     ...(result.wereUnarchivedOrdersSearched && { wereUnarchivedOrdersSearched: true }),
     remaining: placesOf(result.remaining),

@@ -7,6 +7,8 @@ import { byRetention } from '../../platform/privacy/screening.ts';
 import { placesStoredAgain, type StoredAgain } from '../../platform/privacy/stored-again.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { newId } from '../../shared/ids.ts';
+import { sumOf } from '../../shared/sum.ts';
+import { summaryLineSchema } from '../summary-line.ts';
 import { listSuppressions } from '../suppressions/suppressions.ts';
 import type { KeptRecord, Outcome } from './outcome.ts';
 
@@ -36,7 +38,12 @@ export const storeReceipt = async (tx: Tx, run: ErasureRun): Promise<void> => {
   await recordAudit(tx, { at: erasedAt, by: erasedBy, action: 'person.erase', resource: reference, detail });
 };
 
-const isComplete = ({ kept, remaining }: Outcome): boolean => kept.length + remaining.length === 0;
+const isComplete = ({ kept, remaining, toDo = [] }: Outcome): boolean =>
+  kept.length + remaining.length + toDo.length === 0;
+
+/** A receipt of release 0.11.0 or earlier has no list, but marks the records that wait for somebody. */
+const needsAction = ({ kept, toDo }: Outcome): boolean =>
+  toDo ? toDo.length > 0 : kept.some(({ ground }) => ground === 'pending');
 
 /**
  * The proof of an erasure. `erased` and `erasedByTable` are totals over all runs; the other `Outcome` fields come from
@@ -49,6 +56,10 @@ export type Receipt = Omit<Outcome, 'awaitedBuilds'> & {
   readonly runs: readonly { at: string; by: string }[];
   /** Whether only copies that expire by themselves remain. */
   readonly isComplete: boolean;
+  /** Whether somebody must still act. Records that must be kept need no action. */
+  readonly needsAction: boolean;
+  /** How many of the person's records have arrived since, and were left out or anonymised. */
+  readonly leftOut: number;
   /** When the lake began to filter out the person's new rows. Absent unless the person is currently blocked. */
   readonly blockedAt?: string;
   /** When Lastro stopped suppressing (filtering out of loads) the person's erased records. Absent until then. */
@@ -151,12 +162,17 @@ export const findReceipt = async (journal: Journal, reference: string, cpf?: str
   const { awaitedBuilds: _, ...outcome } = { ...last.outcome, kept: await keptSince(journal.db, last) };
   const storedAgain = await placesStoredAgain(journal.db, last.personIds);
   const contracts = await contractsOf(journal.db, outcome.kept);
+  const keptOut = suppressions
+    .flatMap(({ returns }) => returns)
+    .filter((each) => ['left_out', 'anonymised'].includes(each.outcome));
 
   return {
     reference,
     subject: last.personIds[0] ?? '',
     runs: runs.map(({ erasedAt, erasedBy }) => ({ at: erasedAt.toISOString(), by: erasedBy })),
     isComplete: isComplete(outcome),
+    needsAction: needsAction(outcome),
+    leftOut: sumOf(keptOut, ({ records }) => records),
     ...outcome,
     expiring: await expiringCopies(journal.db, last),
     erased,
@@ -174,6 +190,10 @@ export const runOutcomeSchema = z.object({
   reference: z.string(),
   erasedAt: z.string(),
   isComplete: z.boolean().describe('Whether only copies that expire by themselves remained.'),
+  needsAction: z
+    .boolean()
+    .describe('Whether somebody must still act. Records that must be kept need no action.'),
+  toDo: z.array(summaryLineSchema).describe('What is left to do, by place.'),
   erased: z.record(z.string(), z.int()).describe('How many records of each kind this run erased.'),
   grounds: z
     .array(z.string())
@@ -198,6 +218,8 @@ export const listOutcomes = async (
     ...run,
     erasedAt: erasedAt.toISOString(),
     isComplete: isComplete(outcome),
+    needsAction: needsAction(outcome),
+    toDo: [...(outcome.toDo ?? [])],
     erased: outcome.erased,
     grounds: [...new Set(outcome.kept.map(({ ground }) => ground))],
     remaining: [...outcome.remaining],

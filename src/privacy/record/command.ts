@@ -1,4 +1,4 @@
-import { periodText } from '../../lake/lake.ts';
+import { keepsLinkedRows, periodText } from '../../lake/lake.ts';
 import { type CliContext, write, writeOutput } from '../../platform/cli/context.ts';
 import { usesSandbox } from '../../platform/real-systems.ts';
 import { counted } from '../../shared/wording/counted.ts';
@@ -19,7 +19,7 @@ const minimumText = ({ retain }: ErasureRule, keptWith: readonly string[]): stri
   const periods = keptWith.map((table) => `as long as its linked rows in ${table}`);
   if (retain) {
     periods.unshift(
-      `${counted(retain.days, 'day')} after ${retain.from}${retain.linked ? ', with its linked rows' : ''}`,
+      `${counted(retain.days, 'day')} after ${retain.from}${keepsLinkedRows(retain) ? ', with its linked rows' : ''}`,
     );
   }
   return periods.join('; ') || null;

@@ -40,19 +40,22 @@ it("a blocked person's row that is stored under a hold, on either party, leaves 
   }
 });
 
-it("once a link is corrected to anonymise, another customer's row returns without her, and her own stays out", async () => {
+it("once a link is corrected to anonymise, another customer's row stays without her, and her own stays out", async () => {
   const policies = ['apolice,cod_cliente,indicador', 'S1,2,770077', 'S2,770077,2'];
-  const load = (erase: string) =>
-    bank.load(
-      'core.seguros',
-      policies,
-      '--replace',
-      '--personal',
-      `cod_cliente:delete:via=core.clientes,indicador:${erase}:via=core.clientes.cod_cliente`,
-    );
+  const load = async (erase: string): Promise<void> => {
+    const link = { shown: 'clear', via: 'core.clientes.cod_cliente' };
+    await bank.setPolicy('core.seguros', {
+      cod_cliente: { ...link, erase: 'delete' },
+      indicador: { ...link, erase },
+    });
+    await bank.load('core.seguros', policies, '--replace');
+  };
   await load('delete');
-  await bank.erase(zilda);
+  expect(await bank.erase(zilda)).toMatchObject({ exitCode: 1 });
+  expect(await bank.lines('FROM core.seguros')).toEqual(policies.slice(1));
 
+  await load('anonymise');
+  expect(await bank.erase(zilda)).toMatchObject({ exitCode: 0 });
   await load('anonymise');
   expect(await bank.lines('FROM core.seguros')).toEqual(['S1,2,']);
 });

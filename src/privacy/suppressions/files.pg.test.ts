@@ -31,10 +31,11 @@ const customers = [header, hers, others];
 const deletes = ['--personal', 'cpf:delete,nome:hidden'];
 
 const leftOut = '1 record left out, as erased before (R1)';
+const keptOut = '1 record left out, as the person was erased from this table (R1)';
 const stored = '1 record of people who were erased (R1) accepted as new';
 const names = (table: string) => site.lines(`SELECT DISTINCT nome FROM ${table}`);
 
-it('a table without a key leaves out the same row however it arrives, and announces any other', async () => {
+it('a table without a key leaves out her rows however they arrive, and a table that never had her announces them', async () => {
   const rejected = `3,${zilda},Zilda,1,surplus`;
   await site.load('t.a', [...customers, others, rejected], ...deletes, '--origin');
   await site.erase(zilda, 'R1');
@@ -60,8 +61,8 @@ it('a table without a key leaves out the same row however it arrives, and announ
 
   const large = await site.load('t.a', [header, ...Array(100_000).fill(others), hers, `9,${zilda},Nova,1`]);
   expect(large).toContain(leftOut);
-  expect(large).toContain(stored);
-  expect(await names('t.a')).toEqual(['Nova', 'Regina']);
+  expect(large).toContain(keptOut);
+  expect(await names('t.a')).toEqual(['Regina']);
 
   const texts = [`Pix para ${dotted(zilda)}.`, `${regina} ${zilda}`, `Pix para ${regina}`];
   const mentions = texts.map((text) => `5,${regina},${text},1`);
@@ -93,14 +94,15 @@ it("a key identifies the erased row, but never somebody else's, nor a customer w
 
   expect(await site.load('t.deleted', [header, `1,${regina},Reused,10`], '--key', 'id')).toBe('');
   expect(await site.load('t.deleted', changed, '--key', 'id')).toContain(leftOut);
-  expect(await names('t.deleted')).toEqual(['Regina', 'Reused']);
+  expect(await site.load('t.deleted', [header, `9,${zilda},Nova,1`], '--key', 'id')).toContain(stored);
+  expect(await names('t.deleted')).toEqual(['Nova', 'Regina', 'Reused']);
 
   expect(await site.load('t.anonymised', changed, '--key', 'id')).toContain('1 record anonymised');
   expect(await site.lines('FROM t.anonymised')).toEqual(['1,,,11.00', `${others}.00`]);
 
   expect(await site.load('t.person', customers, '--key', 'cpf')).toContain(leftOut);
-  expect(await site.load('t.person', changed, '--key', 'cpf')).toContain(stored);
-  expect(await names('t.person')).toEqual(['Regina', 'Zilda']);
+  expect(await site.load('t.person', changed, '--key', 'cpf')).toContain(keptOut);
+  expect(await names('t.person')).toEqual(['Regina']);
 
   expect(await site.load('t.retained', contracts, '--replace')).toBe(`t.retained: ${leftOut}`);
   expect(await site.lines('SELECT id FROM t.retained')).toEqual(['2']);
@@ -222,7 +224,7 @@ it('announces a person of whose erasure there is only a journal entry, as releas
   expect(await site.lastro('suppression')).toMatchObject({ items: [{ reference: 'R1' }] });
 });
 
-it("neither a loaded file nor a rollback brings her back, and the notice's remedy keeps a daily extract out", async () => {
+it("neither a loaded file, a rollback nor the next day's extract brings her back", async () => {
   const extract = (day: number): string[] => [
     'cpf,nome,dia',
     `${zilda},Zilda,${day}`,
@@ -246,20 +248,8 @@ it("neither a loaded file nor a rollback brings her back, and the notice's remed
   expect((await site.attempt('table', 'rollback', 't.a', '--to', snapshotId)).error).toContain(snapshotId);
   expect(await names('t.a')).toEqual(['Regina']);
 
-  expect(await site.load('t.a', extract(2), '--replace')).toContain(
-    'with `--block` to keep their new rows out',
-  );
-  const again = await site.lastro(
-    'load',
-    join(site.folder, 'input.csv'),
-    '--table',
-    't.a',
-    '--key',
-    'cpf,nome',
-  );
-  expect(again).toMatchObject({ rows: 0, notices: [expect.stringContaining('cpf, nome the key')] });
-  await site.erase(zilda, 'R1');
-  expect(await site.load('t.a', extract(3), '--replace')).toContain(leftOut);
+  expect(await site.load('t.a', extract(2), '--replace')).toContain(keptOut);
+  expect(await names('t.a')).toEqual(['Regina']);
 });
 
 it('reports a write that began before an erasure', async () => {

@@ -1,6 +1,12 @@
 import { replayEndedSilences } from '../../alerts/alerts.ts';
 import { archivedOrdersTable } from '../../archive/archive.ts';
-import { type Lake, narrowUndoneReaders, openConfiguredLake, replayEndedAccess } from '../../lake/lake.ts';
+import {
+  type Lake,
+  narrowUndoneReaders,
+  openConfiguredLake,
+  replayEndedAccess,
+  replayProtections,
+} from '../../lake/lake.ts';
 import { replayMandates } from '../../mandates/mandates.ts';
 import { replayModels } from '../../models/models.ts';
 import { type LifecycleDeps, replayOrders } from '../../orders/orders.ts';
@@ -50,6 +56,7 @@ export const replayDesk = async (
   await replayDroppedMail(journal.db, backlog);
   await replayUnshared(journal.db, backlog);
   await replayPublications(journal.db, backlog);
+  await replayProtections(journal.db, backlog);
   await replayEndedSilences(journal.db, backlog);
   return [
     ...rotations,

@@ -1,9 +1,10 @@
 // @module-tag slow
+
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import { cpfOf } from '../../../sandbox/documents.ts';
-import { order } from '../../../test/archive/test-archive.ts';
+import { endRetention, order } from '../../../test/archive/test-archive.ts';
 import {
   type Installation,
   maintain,
@@ -187,6 +188,7 @@ describe('restore to before an archive run', () => {
 describe('restore to before an erasure', () => {
   it('reconciliation deletes the files of an archive compaction that a restore undid, so that a later erasure leaves no copy of the person', async () => {
     await open();
+    await endRetention(site.pool(), 'CRD01');
     await archive({ m1: maria });
     await archive({ a1: 'ana' });
     const restore = await snapshots.take();
@@ -199,6 +201,7 @@ describe('restore to before an erasure', () => {
 
   it('after a restore, an erased person is erased again from every object version and replica, and the archive stays readable', async () => {
     await open('s3');
+    await endRetention(site.pool(), 'CRD01');
     await archive({ a1: 'ana', m1: maria });
     const receipt = await receiptOf('a1');
     const mandates = join(site.folder, 'mandates.json');

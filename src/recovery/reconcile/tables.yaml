@@ -33,6 +33,7 @@ reapplied:
   respostas_revisao: [desk.revoked, desk.answer-replaced]
   saved_analyses: [desk.analysis-unshared]
   segredos_instalacao: [secret.rotation]
+  table_protections: [lake.protection]
   table_retention: [lake.retention]
   usos_de_limite: [desk.uses]
   approval_uses: [desk.approval-uses]

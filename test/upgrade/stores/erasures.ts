@@ -41,13 +41,20 @@ export const erasures: Store = {
     assert.deepEqual(await current.rows(customersSql), [`C2,${limit}`, `C3,${limit}`]);
   },
 
-  write: async ({ text, rows }, _, version) => {
+  write: async ({ site, text, rows }, _, version) => {
     // The hold that such a release placed on an area also keeps the rows without an area.
     if (!isSince(version, '0.6.0')) {
       await text('hold', 'CRD02', '--narrow');
     }
 
     await text('erase', joaquim, '--reference', 'LGPD-2');
+    assert.deepEqual(await rows('SELECT codigo FROM core.clientes'), ['C3']);
+
+    // The earlier release's declaration outlives the table.
+    await text(...words('table drop core.clientes --yes'));
+    put(site, 'inputs/clientes-novos.csv', `codigo,cpf,limite\nC3,${lia},1\nC4,${cpfNumber(104)},1\n`);
+    await text(...words('load inputs/clientes-novos.csv --table core.clientes --key codigo'));
+    await text('erase', cpfNumber(104), '--reference', 'LGPD-4');
     assert.deepEqual(await rows('SELECT codigo FROM core.clientes'), ['C3']);
   },
 };

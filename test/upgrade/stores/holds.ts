@@ -31,7 +31,7 @@ export const holds: Store<string[]> = {
     assert.deepEqual(await reasonsOf(current), reasons);
 
     if (isSince(version, '0.6.0')) {
-      assert.equal((await current.run('erase', partner, '--reference', 'LGPD-3')).code, 1);
+      assert.equal((await current.run('erase', partner, '--reference', 'LGPD-3')).code, 0);
       assert.deepEqual(await current.rows('SELECT cnpj FROM credito.socios'), [sued]);
     }
   },

@@ -65,7 +65,7 @@ export const searchLake = async (
   deps: LakeDeps,
   person: SoughtPerson & Pick<LakeRequest, 'personIds' | 'namesAndEmails'>,
 ): Promise<
-  Pick<LakeErasure, 'unsearched' | 'unreadable' | 'sharedCodes' | 'possibleRows'> & {
+  Pick<LakeErasure, 'unsearched' | 'unreadable' | 'sharedCodes' | 'possibleRows' | 'codeRows'> & {
     holdings: LakeHolding[];
   }
 > => {
@@ -83,6 +83,7 @@ export const searchLake = async (
     unreadable,
     sharedCodes,
     possibleRows,
+    codeRows,
   } = await eraseFromLake(deps, request, inventory);
 
   const staying = remaining.filter(({ ground }) => !['dropped', 'shared'].includes(ground));
@@ -135,5 +136,5 @@ export const searchLake = async (
       isIndirect: false,
     })),
   );
-  return { holdings, unsearched, unreadable, sharedCodes, possibleRows };
+  return { holdings, unsearched, unreadable, sharedCodes, possibleRows, codeRows };
 };

@@ -17,6 +17,11 @@ const builtModelsSql = `
     name IN (SELECT table_name FROM sql_model_stale UNION SELECT table_name FROM sql_models WHERE reads IS NULL)
     OR (name <> model AND outcome->'kept' @> jsonb_build_array(jsonb_build_object('id', name, 'ground', 'pending'))))`;
 
+/** SQL for a receipt's `outcome` without the line of its `toDo` for a place, which the SQL `place` names. */
+export const withoutToDoSql = (place: string): string =>
+  `jsonb_set(outcome, '{toDo}', jsonb_path_query_array(
+     outcome, '$.toDo[*] ? (@.place != $place)', jsonb_build_object('place', ${place}::text)), false)`;
+
 /** Removes the model `$2` from what is pending. It stays in `remaining` if it also has rows that are kept. */
 const completeSql = `
   WITH rest AS (
@@ -24,7 +29,7 @@ const completeSql = `
       outcome, '$.kept[*] ? (!(@.id == $model && @.ground == "pending"))', jsonb_build_object('model', $2::text)) AS kept
     FROM erasure_receipts WHERE receipt_id = $1),
   completed AS (
-    UPDATE erasure_receipts r SET outcome = outcome || jsonb_build_object(
+    UPDATE erasure_receipts r SET outcome = ${withoutToDoSql('$2')} || jsonb_build_object(
       'awaitedBuilds', (outcome->'awaitedBuilds') - $2,
       'kept', kept,
       'remaining', CASE WHEN kept @> jsonb_build_array(jsonb_build_object('id', $2)) THEN outcome->'remaining'

@@ -54,6 +54,8 @@ export type LakeRequest = ErasureRequest &
      * database is reconciled with the lake.
      */
     readonly keepsSnapshots?: boolean;
+    /** The tables in which the officer has found the rows with the person's address or code to be somebody else's. */
+    readonly notTheirs?: readonly string[] | undefined;
   };
 
 /**
@@ -90,29 +92,17 @@ export type LakeErasure = {
    */
   readonly unlinked: readonly string[];
   readonly unsearched: readonly UnsearchedTable[];
-  /** The tables that were not searched at all, because Lastro cannot read them. */
+  /** The tables that were not searched, because Lastro cannot read them or the tables that their links lead to. */
   readonly unreadable?: readonly { table: string; problem: string }[];
   readonly sharedCodes: readonly SharedCode[];
-  /** Deleted rows that were somebody else's too, because several `columns` declare `delete`. */
-  readonly sharedRows?: readonly SharedRows[];
   /** Rows that identify nobody, but have the person's name or e-mail address in `columns`. They are not erased. */
   readonly possibleRows?: readonly PossibleRows[];
-  /**
-   * Columns of personal data that were left in anonymised rows, because the table's settings do not say which person in
-   * the row (payer or payee, for example) they describe.
-   */
-  readonly unassigned?: readonly { table: string; columns: readonly string[] }[];
-  /**
-   * Tables that had rows erased although their parent table, `retainedIn`, retains the person's rows. For example,
-   * payments were erased while their contract is still in its retention period.
-   */
-  readonly linkedToRetained?: readonly { table: string; retainedIn: string }[];
-  /** Tables that had rows erased which say whose the retained rows of `retainedIn` are, such as a borrower's. */
-  readonly ownersOfRetained?: readonly { table: string; retainedIn: string }[];
+  /** Rows with one of the person's codes in a column that declares no link. They are not erased. */
+  readonly codeRows?: readonly CodeRows[];
+  /** The tables whose `possibleRows` and `codeRows` are left out, because the officer found them to be somebody else's. */
+  readonly notTheirs?: readonly string[];
   /** Tables that had rows erased which link to the path that the `linked` period of `retainedIn` keeps, but not to it. */
   readonly besideRetained?: readonly { table: string; retainedIn: string }[];
-  /** Tables that had rows erased and whose key has the CPF. Unless the person is blocked, a changed row is stored again. */
-  readonly keyedByCpf?: readonly string[];
   /** The rows that are retained on a legal ground which their table declares. `rows` is 0 for a model without a key. */
   readonly kept: readonly { table: string; rows: number; ground: string; derivedFrom?: readonly string[] }[];
   /** The descriptions of the tables in `erased`, `remaining` and `kept`, by name. */
@@ -151,9 +141,14 @@ export type SharedCode = {
   readonly rows: number;
 };
 
-type RowsByColumns = { readonly table: string; readonly rows: number; readonly columns: readonly string[] };
+export type PossibleRows = {
+  readonly table: string;
+  readonly rows: number;
+  readonly columns: readonly string[];
+  /** How many of them have the e-mail address. Absent if all have only the name. */
+  readonly withAddress?: number;
+};
 
-export type SharedRows = RowsByColumns;
-export type PossibleRows = RowsByColumns;
+export type CodeRows = Pick<UnsearchedTable, 'table' | 'rows' | 'isScores'> & { readonly link: ProposedLink };
 
 export type ProposedLink = { readonly column: string; readonly via: string };

@@ -52,14 +52,18 @@ export const findInDropped = async (deps: ErasureDeps, cpf: string): Promise<Dro
     const released = await releasedFiles(lake, folder);
     const columns = new Set<string>();
     let rows = 0;
+    let isDamaged = false;
     for await (const { key } of lake.store.list(folder)) {
       if (!key.endsWith('.parquet') || !released.has(key)) continue;
-      const inFile = await searchFile(deps, key, cpf);
-      rows += inFile.rows;
-      for (const column of inFile.columns) columns.add(column);
+      // A damaged file may still have the person, and goes with the others.
+      const inFile = await searchFile(deps, key, cpf).catch(() => undefined);
+      isDamaged ||= inFile === undefined;
+      rows += inFile?.rows ?? 0;
+      for (const column of inFile?.columns ?? []) columns.add(column);
     }
     const table = folder.replace(/^warehouse\/([^/]+)\/([^/]+)-[0-9a-f]{8}\/$/, '$1.$2');
-    if (rows > 0) found.push({ table, rows, columns: [...columns], until: until.toISOString().slice(0, 10) });
+    if (rows > 0 || isDamaged)
+      found.push({ table, rows, columns: [...columns], until: until.toISOString().slice(0, 10) });
   }
   return found;
 };

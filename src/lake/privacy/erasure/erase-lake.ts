@@ -13,7 +13,7 @@ import {
   suppressionIdsOf,
 } from '../../../platform/privacy/suppressions.ts';
 import { loadTable } from '../../iceberg/tables.ts';
-import { surveyTables } from '../../iceberg/unreadable.ts';
+import { surveyTables, type UnreadableTable } from '../../iceberg/unreadable.ts';
 import { isOrderList } from '../../layouts/order-list.ts';
 import { descriptionOf } from '../../policies/decide.ts';
 import { builtInTables } from '../../policies/policies.ts';
@@ -22,20 +22,23 @@ import { type LinkGraph, linkGraph, ownSubjects } from '../links/graph.ts';
 import { resolveHeldCodes } from '../links/held-codes.ts';
 import { findSharedCodes, type RowSearch, searchByCodes, silversOf } from '../links/linked-rows.ts';
 import { markPolicyFileTables } from '../links/policy-file.ts';
-import { findPossibleRows } from '../links/possible-rows.ts';
+import { addressKeys, findPossibleRows } from '../links/possible-rows.ts';
 import { resolveCodes } from '../links/resolve.ts';
 import { withLinkedPeriods } from '../links/retained-codes.ts';
 import type { Route } from '../links/retention-routes.ts';
+import { type AwaitedTables, findAwaitedTables } from '../links/unreadable-links.ts';
 import { findCautions } from './cautions.ts';
 import type { LakeDeps, LakeErasure, LakeRemainder, LakeRequest } from './contract.ts';
+import { withoutOthersRows } from './doubtful-rows.ts';
 import { findInDropped } from './dropped.ts';
 import { isKeptOnGround } from './erase-table.ts';
 import { type InventoryTable, readLakeInventory } from './inventory.ts';
 import { registerWithoutParties } from './parties-sql.ts';
 import { findPersonIds } from './person-ids.ts';
-import type { Subject } from './subjects.ts';
+import { doubtsAbout } from './several-people.ts';
+import type { Doubt, Subject } from './subjects.ts';
 import { visitTable } from './visit.ts';
-import type { Done, Walk } from './walk.ts';
+import type { Done, Walk, WalkRequest } from './walk.ts';
 
 /**
  * For a bronze table that still holds the CPF after an erasure, returns the silver tables built from it that
@@ -51,21 +54,51 @@ const silversWithoutCpf = async (walk: Walk, bronze: string): Promise<LakeRemain
   return found;
 };
 
-/** Looks up, before any row changes, which of the person's rows the `linked` periods keep. A joint loan counts too. */
+const awaitedDoubts = (keeper: string | undefined): Doubt[] =>
+  keeper === undefined
+    ? []
+    : [
+        {
+          why: `they may have to stay with rows of ${keeper}, which cannot be read; repair it`,
+          rowsSql: () => 'true',
+        },
+      ];
+
+/**
+ * Looks up, before any row changes, which of the person's rows other tables' periods keep, and which rows cannot be
+ * decided. A joint loan counts too.
+ */
 const readDeclared = async (
   deps: LakeDeps,
   graph: LinkGraph,
-  { at, codes = [] }: LakeRequest,
+  request: LakeRequest,
+  awaited: AwaitedTables,
 ): Promise<Walk['declared']> => {
+  const { at, codes = [] } = request;
   const codesOn = ({ target }: Route): string[] =>
     codes.filter((each) => each.target === target && each.ownership !== 'reassigned').map(({ code }) => code);
 
   const declared = new Map<string, Subject[]>();
   for (const [table, governed] of graph.tables) {
-    const subjects = ownSubjects(governed);
+    const subjects = ownSubjects(governed).map((subject) => ({
+      ...subject,
+      doubts: [...awaitedDoubts(awaited.get(table)?.keeper), ...doubtsAbout(governed, subject, request)],
+    }));
     declared.set(table, await withLinkedPeriods({ deps, graph, at }, { table, subjects }, codesOn));
   }
   return declared;
+};
+
+/** Lists the tables that cannot be read, and those whose rows only such a table could attribute to the person. */
+const unreadableOf = (
+  unreadable: readonly UnreadableTable[],
+  awaited: AwaitedTables,
+): Pick<LakeErasure, 'unreadable'> => {
+  const linked = [...awaited].flatMap(([table, { owner }]) =>
+    owner === undefined ? [] : [{ table, problem: `its link leads to ${owner}, which cannot be read` }],
+  );
+  const all = [...unreadable.map(({ name, problem }) => ({ table: name, problem })), ...linked];
+  return all.length > 0 ? { unreadable: all } : {};
 };
 
 /** Visits every table, each after its sources. */
@@ -77,8 +110,14 @@ const walkTables = async (
   const visited = new Map<string, Done>();
   const visit = async (name: string): Promise<Done | undefined> => {
     const governed = unvisited.get(name);
-    if (governed && unvisited.delete(name)) visited.set(name, await visitTable(walk, governed));
-    return visited.get(name);
+    if (!governed) return visited.get(name);
+
+    unvisited.delete(name);
+    const { finished, dryRun } = start.request;
+    const done = finished?.get(name) ?? (await visitTable(walk, governed));
+    if (!dryRun && (done.files > 0 || done.isExpiring)) finished?.set(name, done);
+    visited.set(name, done);
+    return done;
   };
 
   // Cache each search per table snapshot. A search identifies stored API responses by a hash of their content, so it
@@ -120,25 +159,14 @@ const storeCodes = async (
   );
 };
 
-/**
- * Stores keyed hashes of the person's names and CPF, so that later erasures and loads can recognise those values in the
- * free text of JSON documents.
- */
-const storeNames = async (
-  { pool }: LakeDeps,
-  person: ErasedPerson,
-  { cpf, codes = [], aliases = [], ownNames = [] }: LakeRequest,
-): Promise<void> => {
+/** The texts by which later erasures and loads recognise the person's names and CPF in the free text of JSON documents. */
+const nameKeys = ({ cpf, codes = [], aliases = [], ownNames = [] }: LakeRequest): string[] => {
   const names = [...aliases, ...ownNames].map(nameKey);
   const ownCodes = codes.filter(({ ownership }) => ownership === 'own');
-  const keys = [
+  return [
     ...names.map((name) => nameIdentity(cpf, name)),
     ...ownCodes.flatMap(({ code }) => [cpf, ...names].map((name) => nameIdentity(code, name))),
   ];
-
-  await rememberRecords(pool, person, namesPlace, [
-    { treatment: 'anonymise', identities: [], keys, isVersion: true },
-  ]);
 };
 
 /**
@@ -164,7 +192,7 @@ const closeCodes = async ({ deps, request, visited }: Walk): Promise<void> => {
  */
 export const eraseFromLake = async (
   deps: LakeDeps,
-  given: LakeRequest,
+  given: WalkRequest,
   knownTables?: readonly InventoryTable[],
 ): Promise<LakeErasure> => {
   const inventory = knownTables ?? (await readLakeInventory(deps));
@@ -175,24 +203,36 @@ export const eraseFromLake = async (
   const banksTables = inventory.filter(({ name }) => !builtIn.has(name));
 
   const codes = given.codes ?? (await resolveCodes(deps, graph, given.cpf, given.suppressionIds));
-  const request = { ...given, codes, heldCodes: await resolveHeldCodes(deps, graph, given) };
-  const unsearched = await findUnsearched(deps, graph, banksTables, request);
+  const request = {
+    ...given,
+    codes,
+    heldCodes: await resolveHeldCodes(deps, graph, given, { isPartial: true }),
+  };
+  const { unsearched, codeRows } = await findUnsearched(deps, graph, banksTables, request);
   const possibleRows = await findPossibleRows(deps, graph, banksTables, request);
   const { unreadable } = await surveyTables(deps.lake);
+  const awaited = await findAwaitedTables(deps, graph, unreadable);
   const sharedCodes = await findSharedCodes(deps, graph, request);
 
   const people = await readErasedPeople(deps.lake.erasures);
   const person = request.dryRun ? undefined : people.find(request.cpf);
   const erasedAtIn = await readErasureTimes(deps.lake.erasures, request.cpf);
   if (!request.dryRun && !request.keepsSnapshots) await markPolicyFileTables(deps, banksTables);
+  const isRemembered = await readNameTest(deps.pool, people.keys);
+  const doubtful = withoutOthersRows({ possibleRows, codeRows }, request, isRemembered);
   if (person) {
     await storeCodes(deps, graph, person, codes);
-    if (banksTables.some((table) => ownSubjects(table).length > 0)) await storeNames(deps, person, request);
+
+    const hasSubjects = banksTables.some((table) => ownSubjects(table).length > 0);
+    const keys = [...(hasSubjects ? nameKeys(request) : []), ...addressKeys(request), ...doubtful.keys];
+    await rememberRecords(deps.pool, person, namesPlace, [
+      { treatment: 'anonymise', identities: [], keys, isVersion: true },
+    ]);
   }
 
   const isNameOf = await readNameTest(deps.pool, people.keys);
   registerWithoutParties(deps.session.connection, isNameOf);
-  const declared = await readDeclared(deps, graph, request);
+  const declared = await readDeclared(deps, graph, request, awaited);
   const walk = await walkTables(
     { ...graph, deps, request, declared, builtIn, person, erasedAtIn, isNameOf },
     inventory,
@@ -229,11 +269,9 @@ export const eraseFromLake = async (
     exported,
     unlinked: [...new Set([...unlinked, ...unsearched.map(({ table }) => table)])],
     unsearched,
-    ...(unreadable.length > 0 && {
-      unreadable: unreadable.map(({ name, problem }) => ({ table: name, problem })),
-    }),
+    ...unreadableOf(unreadable, awaited),
     sharedCodes,
-    ...(possibleRows.length > 0 && { possibleRows }),
+    ...doubtful.rows,
   };
 };
 
@@ -242,9 +280,7 @@ export const eraseFromLake = async (
  */
 const summarise = async (
   walk: Walk,
-): Promise<
-  Pick<LakeErasure, 'erased' | 'remaining' | 'expiring' | 'inSnapshots' | 'unlinked' | 'sharedRows'>
-> => {
+): Promise<Pick<LakeErasure, 'erased' | 'remaining' | 'expiring' | 'inSnapshots' | 'unlinked'>> => {
   const { deps, request, tables, visited, builtIn } = walk;
 
   const namesWhere = (matches: (done: Done) => boolean): string[] =>
@@ -255,7 +291,6 @@ const summarise = async (
   const expiring = namesWhere((done) => done.isExpiring);
   const inSnapshots = namesWhere((done) => done.isInSnapshots);
   const unlinked = namesWhere((done) => done.isUnlinked);
-  const sharedRows = [...visited.values()].flatMap((done) => done.sharedRows ?? []);
 
   const remaining = [...visited.values()].flatMap((done) => done.remaining);
   for (const [name, done] of visited)
@@ -273,5 +308,5 @@ const summarise = async (
 
   for (const each of await findInDropped(deps, request.cpf))
     remaining.push({ ...each, ground: 'dropped', ref: null });
-  return { erased, remaining, expiring, inSnapshots, unlinked, ...(sharedRows.length > 0 && { sharedRows }) };
+  return { erased, remaining, expiring, inSnapshots, unlinked };
 };

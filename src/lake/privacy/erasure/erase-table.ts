@@ -31,7 +31,9 @@ export type TableRule = RowRule & {
  * null if that is unknown for any of them.
  */
 export type Left = {
-  readonly ground: 'legal_hold' | 'retention' | 'undeclared' | 'deleted_rows';
+  readonly ground: 'legal_hold' | 'retention' | 'undecided' | 'undeclared' | 'deleted_rows';
+  /** For `undecided`: why the erasure cannot tell what to do with them. */
+  readonly doubt?: string;
   readonly rows: number;
   readonly columns: readonly string[];
   readonly until: string | null;
@@ -83,10 +85,12 @@ const leftIn = async (
   { cpf, finds }: { cpf: string; finds: string },
 ): Promise<Left[]> => {
   const { held = 'false', heldBy = 'NULL::VARCHAR', retained = 'false', until = 'NULL' } = rule ?? {};
+  const doubt = rule?.doubt ?? 'NULL::VARCHAR';
   const found = await allRows(
     session.connection,
-    `SELECT CASE WHEN ${held} THEN 'legal_hold' WHEN ${retained} THEN 'retention' ELSE 'undeclared' END AS __ground,
-       ${rule?.keptOn ?? 'NULL::VARCHAR'} AS __kept_on,
+    `SELECT CASE WHEN ${held} THEN 'legal_hold' WHEN ${retained} THEN 'retention'
+         WHEN ${doubt} IS NOT NULL THEN 'undecided' ELSE 'undeclared' END AS __ground,
+       ${rule?.keptOn ?? 'NULL::VARCHAR'} AS __kept_on, min(${doubt}) AS __doubt,
        count(*) AS __rows, nullif(max(${until})::VARCHAR, 'infinity') AS __until, string_agg(DISTINCT ${heldBy}, chr(10)) AS __holds,
        ${schema.fields.map((field, at) => `bool_or(${mentionSql(field, cpf)}) AS __c${at}`).join(', ')}
      FROM ${relation} WHERE ${finds} GROUP BY 1, 2`,
@@ -94,6 +98,7 @@ const leftIn = async (
   return found.map((row) => ({
     ground: row['__ground'] as Left['ground'],
     ...(row['__kept_on'] !== null && { keptOn: String(row['__kept_on']) }),
+    ...(row['__ground'] === 'undecided' && { doubt: String(row['__doubt']) }),
     rows: Number(row['__rows']),
     columns: schema.fields.flatMap(({ name }, at) => (row[`__c${at}`] === true ? [name] : [])),
     until: row['__ground'] === 'retention' ? (row['__until'] as string | null) : null,

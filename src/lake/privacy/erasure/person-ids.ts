@@ -2,10 +2,11 @@ import { allRows, quoteName, quoteText } from '../../../platform/duckdb/session.
 import type { Policies } from '../../iceberg/policy-schema.ts';
 import { planFiles, type ScanPlan } from '../../iceberg/scan/scan.ts';
 import { loadTable } from '../../iceberg/tables.ts';
-import { countRows, inGroups } from '../../maintenance/matching-files.ts';
+import { countRows } from '../../maintenance/matching-files.ts';
 import type { GovernedTable } from '../../policies/decide.ts';
 import { pseudonymPattern, pseudonymSuffix, pseudonymsOf } from '../../policies/pseudonyms.ts';
 import { scanPlan } from '../../scan.ts';
+import { inGroups } from '../../scan-groups.ts';
 import { type ErasureDeps, isInEarlierSnapshots, pinsOf } from './erase-table.ts';
 import { anyOf } from './mentions.ts';
 

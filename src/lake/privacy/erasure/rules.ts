@@ -160,6 +160,8 @@ export type RowRule = {
   readonly retained: string;
   /** SQL for the declared legal ground for retaining a row, or NULL if there is none. */
   readonly keptOn?: string;
+  /** SQL for why the erasure cannot decide a row, or NULL. */
+  readonly doubt?: string;
   /** The id of the hold that keeps a row. */
   readonly heldBy?: string;
   /** When a row's retention ends, as a date: `infinity` if the row has no date to count from. */
@@ -248,9 +250,15 @@ export const subjectRule = (
     keptOn ? [`CASE WHEN ${matches} THEN ${quoteText(keptOn)} END`] : [],
   );
   const keptOn = `coalesce(${['NULL::VARCHAR', ...grounds]})`;
+  const doubts = parts.flatMap(({ matches, doubts = [] }) =>
+    doubts.map(
+      ({ why, rowsSql }) => `CASE WHEN ${matches} AND ${rowsSql(fields)} THEN ${quoteText(why)} END`,
+    ),
+  );
+  const doubt = `coalesce(${['NULL::VARCHAR', ...doubts]})`;
 
   const erasable = (chosen: typeof parts): string =>
-    `(${anyOf(chosen.map(({ matches }) => matches))} AND NOT ${hold} AND NOT ${retained} AND ${keptOn} IS NULL)`;
+    `(${anyOf(chosen.map(({ matches }) => matches))} AND NOT ${hold} AND NOT ${retained} AND ${keptOn} IS NULL AND ${doubt} IS NULL)`;
   const anonymising = parts
     .filter(({ erase }) => erase === 'anonymise')
     .map((part) => ({ ...part, condition: erasable([part]) }));
@@ -260,6 +268,7 @@ export const subjectRule = (
     deleted: erasable(parts.filter(({ erase }) => erase === 'delete')),
     replacements: fields.flatMap((field) => anonymisingSql(field, anonymising)),
     keptOn,
+    doubt,
     held: `(${anyOf(parts.map(({ matches }) => matches))} AND ${hold})`,
     heldBy,
     retained,

@@ -38,7 +38,12 @@ export type Subject = Pick<PersonalColumn, 'retain'> & {
   readonly isNumeric?: boolean;
   /** The periods for which other tables keep the rows. Only `withLinkedPeriods` looks them up. */
   readonly linkedPeriods?: readonly LinkedPeriod[];
+  /** What may keep an erasure from deciding the person's rows. Only an erasure's walk sets them. */
+  readonly doubts?: readonly Doubt[];
 };
+
+/** A reason to leave rows to the officer, with the SQL condition for those rows. */
+export type Doubt = { readonly why: string; readonly rowsSql: (fields: readonly Field[]) => string };
 
 /** Where a row has a code, such as a contract's number. */
 export type CodeColumn = Pick<Subject, 'column' | 'field' | 'fallbacks' | 'member' | 'parts' | 'isNumeric'>;
@@ -186,7 +191,7 @@ export const unassignedColumns = (
 
 /** Describes the result of `unassignedColumns`, and its remedy. */
 export const unassignedText = (table: string, columns: readonly string[]): string =>
-  `${table} has several people in a row, and does not say whose data is in ${columns.join(', ')}, so anonymising leaves it. Give each person's CPF or code column a "with" that lists their columns, as in --personal COLUMN:with=${columns[0]} (join several with +, or write with=none)`;
+  `${table} has several people in a row, and does not say whose data is in ${columns.join(', ')}, so anonymising would leave it. Give each person's CPF or code column a "with" that lists their columns, as in --personal COLUMN:with=${columns[0]} (join several with +, or write with=none)`;
 
 /**
  * Picks the columns that identify a row's owner, preferring `erase: delete`, then `keep`, then `anonymise`. For
@@ -197,4 +202,10 @@ export const ownersAmong = (subjects: readonly Subject[]): readonly Subject[] =>
     subjects.filter(({ erase }) => erase === wanted),
   );
   return byStrength.find(({ length }) => length > 0) ?? [];
+};
+
+/** The columns by which different people can delete one row. A CPF beside a customer code is usually one person's. */
+export const deletingColumns = (subjects: readonly Subject[]): Subject[] => {
+  const deleting = subjects.filter(({ erase }) => erase === 'delete');
+  return deleting.filter((one) => deleting.some((other) => other !== one && other.target === one.target));
 };

@@ -27,7 +27,6 @@ import { remainingRows } from './remainders.ts';
 import { erasedSlice } from './responses.ts';
 import { rememberTable } from './returns/remember.ts';
 import { holdsOnCopies, isHeld } from './rules.ts';
-import { findSharedRows } from './several-people.ts';
 import { withGroundsOf, withKeptGround } from './sources.ts';
 import { declaredSubjects } from './subjects.ts';
 import { eraseVersions } from './versions.ts';
@@ -148,7 +147,6 @@ export const visitTable = async (walk: Walk, governed: InventoryTable): Promise<
   const { rule, subjects = [] } = plan;
   const hasVersions = rule && tables.has(`${name}_historico`) && subjects.some(({ retain }) => retain);
   const erasedVersions = hasVersions ? await erasedVersionsSql(deps, governed.table, rule) : 'false';
-  const sharedRows = rule && (await findSharedRows(deps, governed, rule, request));
 
   if (person)
     await rememberTable(deps, { ...person, codes: request.codes }, governed, {
@@ -191,7 +189,6 @@ export const visitTable = async (walk: Walk, governed: InventoryTable): Promise<
     erasedVersions,
     layout: declaredSource(metadata.properties),
     remaining: await remainingIn(walk, governed, plan, { ...outcome, left }),
-    sharedRows,
     isExpiring,
     isInSnapshots,
     isUnlinked: isUnlisted && !governed.hasCpfs && !isSide && sources.length === 0,

@@ -5,7 +5,7 @@ import { rawSourcesOf, sideTableOf } from '../../layouts/side-tables.ts';
 import { factsOf, type GovernedTable, lineagesOf } from '../../policies/decide.ts';
 import { type LinkGraph, scoredLinks } from '../links/graph.ts';
 import { type RowSearch, silversOf } from '../links/linked-rows.ts';
-import type { LakeDeps, LakeRemainder, LakeRequest, SharedRows } from './contract.ts';
+import type { LakeDeps, LakeRemainder, LakeRequest } from './contract.ts';
 import type { TableOutcome } from './erase-table.ts';
 import { isKeptOnGround } from './erase-table.ts';
 import type { RawSource } from './raw-rows.ts';
@@ -27,16 +27,20 @@ export type Done = TableOutcome &
     readonly holds: readonly string[];
     /** Its entries in the erasure's result. */
     readonly remaining: readonly LakeRemainder[];
-    readonly sharedRows: SharedRows | undefined;
     readonly isExpiring: boolean;
     readonly isInSnapshots: boolean;
     readonly isUnlinked: boolean;
   };
 
+/** The tables that an attempt changed before it met a damaged table, so that the next attempt still counts them. */
+export type FinishedTables = Map<string, Done>;
+
+export type WalkRequest = LakeRequest & { readonly finished?: FinishedTables };
+
 /** The state of one erasure, which visits each table after its sources. */
 export type Walk = LinkGraph & {
   readonly deps: LakeDeps;
-  readonly request: LakeRequest;
+  readonly request: WalkRequest;
   /** Each table's own identifying columns, with the periods for which other tables keep the person's rows. */
   readonly declared: ReadonlyMap<string, readonly Subject[]>;
   /**

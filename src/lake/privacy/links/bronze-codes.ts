@@ -5,6 +5,7 @@ import { rawKindOf } from '../../layouts/side-tables.ts';
 import { countRows } from '../../maintenance/matching-files.ts';
 import type { GovernedTable } from '../../policies/decide.ts';
 import { scanPlan } from '../../scan.ts';
+import type { SearchDeps } from '../../scan-groups.ts';
 import type { UnsearchedTable } from '../erasure/contract.ts';
 import { hasValueSql, subjectValueSql } from '../erasure/matching.ts';
 import { anyOf } from '../erasure/mentions.ts';
@@ -15,7 +16,7 @@ import { visitResponse } from '../erasure/returns/raw-identity.ts';
 import { isLink, type Link } from '../erasure/subjects.ts';
 import { fieldsOf, type LinkGraph, ownSubjects } from './graph.ts';
 import { silversOf } from './linked-rows.ts';
-import { planAllVersions, type SearchDeps } from './scans.ts';
+import { planAllVersions } from './scans.ts';
 
 type BronzeLink = { readonly bronze: GovernedTable; readonly silver: GovernedTable; readonly link: Link };
 

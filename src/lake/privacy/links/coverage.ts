@@ -11,7 +11,8 @@ import { isScoresTable } from '../../layouts/batch-scores.ts';
 import { rawKindOf } from '../../layouts/side-tables.ts';
 import { countRows } from '../../maintenance/matching-files.ts';
 import { factsOf, type GovernedTable, lineagesOf } from '../../policies/decide.ts';
-import type { LakeDeps, UnsearchedTable } from '../erasure/contract.ts';
+import { queryPlans, type SearchDeps } from '../../scan-groups.ts';
+import type { CodeRows, LakeDeps, UnsearchedTable } from '../erasure/contract.ts';
 import type { InventoryTable } from '../erasure/inventory.ts';
 import { codesIn, hasValueSql, type SoughtPerson, subjectValueSql } from '../erasure/matching.ts';
 import { anyOf } from '../erasure/mentions.ts';
@@ -29,7 +30,7 @@ import {
 } from './graph.ts';
 import { linkValuesOf, originalsOf } from './linked-rows.ts';
 import { proposeLinks } from './proposals.ts';
-import { planPresent, queryPlans, type SearchDeps, targetCodeSql } from './scans.ts';
+import { planPresent, targetCodeSql } from './scans.ts';
 import { findUnlinkedCodes } from './unlinked-codes.ts';
 
 /**
@@ -156,6 +157,7 @@ export const isDerivedTable = ({ policies }: LinkGraph, governed: GovernedTable)
 
 /**
  * Returns the tables that could not be fully searched. Tables with a column that might identify the person come first.
+ * `codeRows` are the rows in which such a column has one of the person's codes.
  * @param tables the tables to report on, as they were before the erasure
  */
 export const findUnsearched = async (
@@ -163,7 +165,7 @@ export const findUnsearched = async (
   graph: LinkGraph,
   tables: readonly InventoryTable[],
   person: SoughtPerson,
-): Promise<UnsearchedTable[]> => {
+): Promise<{ unsearched: UnsearchedTable[]; codeRows: CodeRows[] }> => {
   await stageKnownCodes(deps, graph, person);
 
   // Collect the columns in which the person has codes, such as `core.clientes.cod_cliente`, to suggest `via` links to
@@ -179,10 +181,14 @@ export const findUnsearched = async (
   const keys = [...new Set(identifying.map(({ target }) => target))];
 
   const found: UnsearchedTable[] = [];
+  const codeRows: CodeRows[] = [];
   for (const governed of tables) {
     const [{ name, table }, fields] = [governed, fieldsOf(governed)];
     const own = [...ownSubjects(governed), ...scoredLinks(graph, governed)];
     const isDerived = isDerivedTable(graph, governed);
+    if (!isDerived)
+      codeRows.push(...(await findUnlinkedCodes(deps, graph, governed, { person, targets: keys })));
+
     const isDeclaredStream = own.length > 0 && rawKindOf(table) === 'events';
     const check =
       isDerived && !isDeclaredStream
@@ -215,10 +221,8 @@ export const findUnsearched = async (
         ...(isScoresTable(table) && { isScores: true }),
       });
     }
-
-    if (own.length > 0 && !isDerived) found.push(...(await findUnlinkedCodes(deps, graph, governed, person)));
   }
-  return found.sort(
-    (one, other) => Math.sign(other.possibleLinks.length) - Math.sign(one.possibleLinks.length),
-  );
+
+  found.sort((one, other) => Math.sign(other.possibleLinks.length) - Math.sign(one.possibleLinks.length));
+  return { unsearched: found, codeRows };
 };

@@ -8,7 +8,8 @@ import { rawColumns } from '../../layouts/layouts.ts';
 import { rawKindOf } from '../../layouts/side-tables.ts';
 import { storedCpfColumns } from '../../policies/cpf-columns.ts';
 import { readPolicies } from '../../policies/policies.ts';
-import { mergePersonal, ownPolicy, type TablePolicy } from '../../policies/table-policy.ts';
+import { mergePersonal } from '../../policies/table-policy.ts';
+import { withSearchDeps } from '../../scan-groups.ts';
 import {
   declaredSubjects,
   findField,
@@ -18,18 +19,14 @@ import {
   parseTarget,
   type Subject,
   type TypedColumn,
-  unassignedColumns,
-  unassignedText,
 } from '../erasure/subjects.ts';
 import { fieldsOf, type LinkGraph, ownSubjects, readLinkGraph, subjectsOf } from './graph.ts';
 import { requirePolicyFile } from './policy-file.ts';
-import { withSearchDeps } from './scans.ts';
 
 type Declaring = {
   readonly name: string;
   readonly fields: readonly TypedColumn[];
   readonly subjects: readonly Subject[];
-  readonly personal: TablePolicy['personal'];
 };
 
 /** Returns the tables on a path of links from `from` to the table `to`, if there is one. */
@@ -82,8 +79,8 @@ const linkProblem = (graph: LinkGraph, { name, fields }: Declaring, link: Link):
   return `the codes have different types, ${JSON.stringify(own.type)} here and ${JSON.stringify(other.type)} there. Give both one type, with --type or \`lastro table alter TABLE --type COLUMN=TYPE\`: 007 and 7 are one code as long, and two as string`;
 };
 
-const problemsOf = (graph: LinkGraph, table: Declaring): string[] => {
-  const problems = table.subjects.flatMap((subject) => {
+const problemsOf = (graph: LinkGraph, table: Declaring): string[] =>
+  table.subjects.flatMap((subject) => {
     const column = `${table.name}.${subject.column}`;
     if (subject.parts && findField(table.fields, subject.column)?.type !== 'string')
       return [`${column} cannot have parties: expected a text column of JSON documents`];
@@ -92,18 +89,11 @@ const problemsOf = (graph: LinkGraph, table: Declaring): string[] => {
     return problem ? [`cannot link ${column} to ${subject.target}: ${problem}`] : [];
   });
 
-  // A personal column that no `with` assigns to a person is an error only if an `anonymise` column lacks `with`;
-  // otherwise it may describe a third person. Tables without `via` links are exempt, since earlier releases accept
-  // them.
-  const lacksWith = table.subjects.some(
-    ({ erase, parts, column }) => erase === 'anonymise' && !parts && !table.personal.get(column)?.with,
-  );
-  const unassigned = lacksWith && table.subjects.some(isLink) ? unassignedColumns(table, table.fields) : [];
-  return unassigned.length > 0 ? [...problems, unassignedText(table.name, unassigned)] : problems;
-};
-
-/** @throws ExpectedError if a `via` declaration is invalid, because a search would silently miss its table's rows */
-export const requireSoundLinks = (graph: LinkGraph): void => {
+/**
+ * @param unreadable the tables that exist, but that the graph lacks. Links to them are not checked.
+ * @throws ExpectedError if a `via` declaration is invalid, because a search would silently miss its table's rows
+ */
+export const requireSoundLinks = (graph: LinkGraph, unreadable: readonly string[] = []): void => {
   const declaring = [...graph.tables.values()].filter(
     ({ policy, table }) => !policy.heldSource && rawKindOf(table) !== 'history',
   );
@@ -113,8 +103,9 @@ export const requireSoundLinks = (graph: LinkGraph): void => {
     problemsOf(graph, {
       name: each.name,
       fields: fieldsOf(each),
-      subjects: ownSubjects(each),
-      personal: each.policy.personal,
+      subjects: ownSubjects(each).filter(
+        ({ target }) => !target || !unreadable.includes(parseTarget(target).table),
+      ),
     }),
   );
   if (problems.length > 0)
@@ -141,11 +132,7 @@ export const checkNewLinks = async (
 
   const graph = await readLinkGraph({ lake, policies: await (lake.erasures?.policies() ?? readPolicies()) });
   const subjects = declaredSubjects({ personal: mergePersonal(parsePersonal(personal)) }, { fields });
-  const withPolicyFile = mergePersonal([
-    ...parsePersonal(personal),
-    ...ownPolicy(graph.policies, name).personal,
-  ]);
-  const problems = problemsOf(graph, { name, fields, subjects, personal: withPolicyFile });
+  const problems = problemsOf(graph, { name, fields, subjects });
   if (problems.length > 0) throw new ExpectedError(problems.join('\n'));
 
   const withCpfs: string[] = [];

@@ -4,6 +4,7 @@
  * identifies each code's owner, by a CPF or by another link.
  */
 
+import { keepsLinkedRows } from '../../iceberg/governance.ts';
 import { currentSchema } from '../../iceberg/metadata.ts';
 import type { Policies } from '../../iceberg/policy-schema.ts';
 import type { Field } from '../../iceberg/schema/schema.ts';
@@ -52,7 +53,7 @@ export const linkGraph = (policies: Policies, tables: readonly GovernedTable[]):
     ...known,
     links,
     targets: new Set([...links, ...inherited].map(({ target }) => target)),
-    hasLinkedPeriods: subjects.some(({ retain }) => retain?.linked),
+    hasLinkedPeriods: subjects.some(({ retain }) => keepsLinkedRows(retain)),
   };
 };
 

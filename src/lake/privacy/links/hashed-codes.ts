@@ -2,16 +2,10 @@
 
 import { codeHashing, readClaimedHashes, readFormerCodes } from '../../../platform/privacy/former-codes.ts';
 import type { Ownership, PersonCode } from '../../../platform/privacy/person-codes.ts';
+import { queryPlans, type SearchDeps } from '../../scan-groups.ts';
 import type { LinkGraph } from './graph.ts';
 import { linkValuesOf } from './linked-rows.ts';
-import {
-  candidateCodesSql,
-  planAllVersions,
-  planPresentAndPast,
-  queryPlans,
-  type SearchDeps,
-  targetCodeSql,
-} from './scans.ts';
+import { candidateCodesSql, planAllVersions, planPresentAndPast, targetCodeSql } from './scans.ts';
 
 /** Scans every column that refers to the column `target`, and returns the codes whose hash bucket is in `buckets`. */
 export const linkedCandidates = async (

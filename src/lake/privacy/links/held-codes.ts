@@ -1,13 +1,14 @@
 import { type Hold, type RowHolds, rowHolds } from '../../../platform/privacy/holds.ts';
 import { type OpenCode, readOpenCodes, storeOpenCodes } from '../../../platform/privacy/person-codes.ts';
 import { suppressionIdsOf } from '../../../platform/privacy/suppressions.ts';
+import { queryPlans } from '../../scan-groups.ts';
 import type { LakeDeps } from '../erasure/contract.ts';
 import { hasValueSql } from '../erasure/matching.ts';
 import { subjectHoldSql } from '../erasure/rules.ts';
 import { inLinkOrder, type LinkGraph, ownersOf, readLinkGraph, requireReadableTargets } from './graph.ts';
 import { formerCodeSearch } from './hashed-codes.ts';
 import { type CodeDeps, recoverCodes } from './resolve.ts';
-import { planPresentAndPast, queryPlans, targetCodeSql } from './scans.ts';
+import { planPresentAndPast, targetCodeSql } from './scans.ts';
 
 /**
  * Returns the codes of erased people who are now under a legal hold. The codes are recovered from hashes, because the
@@ -31,15 +32,17 @@ const erasedCodesOfHeld = async (
 /**
  * Returns the codes, such as customer numbers, of the people and companies under a legal hold, including shared codes.
  * Each call resolves them again, so a hold also covers links and rows that were added later.
+ * @param options `isPartial`: the caller changes no row whose link leads to a table that cannot be read
  */
 export const resolveHeldCodes = async (
   deps: CodeDeps,
   graph: LinkGraph,
   holds: RowHolds,
+  { isPartial = false } = {},
 ): Promise<OpenCode[]> => {
   const ids = Object.values(holds.heldKeys ?? {});
   if (ids.length === 0) return [];
-  await requireReadableTargets(deps.lake, graph);
+  if (!isPartial) await requireReadableTargets(deps.lake, graph);
 
   let heldCodes = [
     ...(await readOpenCodes(deps.pool, ids)),

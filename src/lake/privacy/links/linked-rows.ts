@@ -12,6 +12,7 @@ import { rawKindOf, sideTableOf } from '../../layouts/side-tables.ts';
 import { countRows, eachFileWith } from '../../maintenance/matching-files.ts';
 import { descriptionOf, type GovernedTable } from '../../policies/decide.ts';
 import { scanPlan } from '../../scan.ts';
+import type { SearchDeps } from '../../scan-groups.ts';
 import type { SharedCode } from '../erasure/contract.ts';
 import {
   codeSql,
@@ -34,7 +35,7 @@ import {
   scoredLinks,
   subjectsOf,
 } from './graph.ts';
-import { planAllVersions, type SearchDeps } from './scans.ts';
+import { planAllVersions } from './scans.ts';
 
 /** The silver tables that are built from a bronze table. Any number of pipelines may read one stream. */
 export const silversOf = ({ tables }: Pick<LinkGraph, 'tables'>, bronze: string): GovernedTable[] => {

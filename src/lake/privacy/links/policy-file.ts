@@ -6,6 +6,7 @@
 
 import { ExpectedError } from '../../../platform/errors.ts';
 import { formatTableName } from '../../iceberg/catalog.ts';
+import { keepsLinkedRows } from '../../iceberg/governance.ts';
 import { currentSchema } from '../../iceberg/metadata.ts';
 import type { Policies } from '../../iceberg/policy-schema.ts';
 import type { Lake, Table } from '../../iceberg/table.ts';
@@ -27,13 +28,14 @@ export const markPolicyFileTables = async (
 ): Promise<void> => {
   if (!isFromFile(policies)) return;
 
+  const hasLinks = tables.some(({ policy }) => policy.personal.values().some(({ via }) => via));
   for (const { name, table, policy } of tables) {
     const inFile = ownPolicy(policies, name).personal;
     const needsFile = declaredSubjects(policy, currentSchema(table.metadata)).some(
       ({ column, target, parts }) => {
         const stated = inFile.get(column);
         return (
-          (target ?? parts ?? stated?.retain?.linked) &&
+          (target ?? parts ?? (hasLinks && keepsLinkedRows(stated?.retain))) &&
           (stated?.via ?? stated?.parties ?? stated?.with ?? stated?.erase ?? stated?.retain)
         );
       },

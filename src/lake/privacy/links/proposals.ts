@@ -35,6 +35,13 @@ export const isRowNumber = ({ tables }: LinkGraph, table: string, column: string
   return governed !== undefined && column === scoredKeyColumn && scoredKeyOf(governed.table) === numberedKey;
 };
 
+/** The shortest `via` by which a column refers to a target. */
+export const proposedLink = (column: string, target: string): ProposedLink => {
+  const parsed = parseTarget(target);
+  const isImplied = parsed.column === column.toLowerCase() && parsed.table.split('.').length === 2;
+  return { column, via: isImplied ? parsed.table : target };
+};
+
 /** Suggests a `via` for each column of `table` whose name matches one of the key columns `targets`. */
 export const proposeLinks = (
   graph: LinkGraph,
@@ -50,11 +57,7 @@ export const proposeLinks = (
     const target = targets.find(
       (each) => names.get(each)?.includes(column.toLowerCase()) && !makesCycle(graph, table, each),
     );
-    if (!target) return [];
-
-    const parsed = parseTarget(target);
-    const isImplied = parsed.column === column.toLowerCase() && parsed.table.split('.').length === 2;
-    return [{ column, via: isImplied ? parsed.table : target }];
+    return target ? [proposedLink(column, target)] : [];
   });
 };
 

@@ -3,6 +3,7 @@ import { readHolds, rowHolds } from '../../../platform/privacy/holds.ts';
 import { currentSchema } from '../../iceberg/metadata.ts';
 import { planFiles } from '../../iceberg/scan/scan.ts';
 import type { GovernedTable } from '../../policies/decide.ts';
+import { queryPlans } from '../../scan-groups.ts';
 import type { LakeDeps } from '../erasure/contract.ts';
 import { hasValueSql, subjectValueSql } from '../erasure/matching.ts';
 import { anyOf } from '../erasure/mentions.ts';
@@ -12,7 +13,7 @@ import { holdSql } from '../holds/held-rows.ts';
 import { fieldsOf, type LinkGraph, ownSubjects, readLinkGraph } from './graph.ts';
 import { resolveHeldCodes } from './held-codes.ts';
 import { keptByLinksSql } from './retained-codes.ts';
-import { queryPlans, targetCodeSql } from './scans.ts';
+import { targetCodeSql } from './scans.ts';
 
 /**
  * Returns a SQL condition for the rows that are needed to tell who owns another table's rows. For example, a customer's

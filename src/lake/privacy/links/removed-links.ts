@@ -17,12 +17,13 @@ import { findReadableTable } from '../../iceberg/unreadable.ts';
 import { type ChangedFiles, changedFiles, type Removal, removalsOf } from '../../maintenance/removed-rows.ts';
 import { policyOfTable } from '../../policies/decide.ts';
 import { configuredPolicies } from '../../policies/policies.ts';
+import { queryPlans } from '../../scan-groups.ts';
 import type { LakeDeps } from '../erasure/contract.ts';
 import { hasValueSql, subjectValueSql } from '../erasure/matching.ts';
 import { withLakeDeps } from '../erasure/people.ts';
 import { parseTarget, type Subject } from '../erasure/subjects.ts';
 import { linkGraph, ownersOf, readLinkGraph } from './graph.ts';
-import { queryPlans, targetCodeSql } from './scans.ts';
+import { targetCodeSql } from './scans.ts';
 
 /**
  * Returns the commits in the current snapshot's ancestry that removed rows. Rolled-back snapshots are ignored, because

@@ -9,6 +9,7 @@ import {
 } from '../../../platform/privacy/person-codes.ts';
 import { suppressionIdsOf } from '../../../platform/privacy/suppressions.ts';
 import type { ScanPlan } from '../../iceberg/scan/scan.ts';
+import { queryPlans, type SearchDeps } from '../../scan-groups.ts';
 import type { LakeDeps } from '../erasure/contract.ts';
 import {
   hasOtherPersonSql,
@@ -20,7 +21,7 @@ import {
 import { codesInResponses } from './bronze-codes.ts';
 import { inLinkOrder, type LinkGraph, ownersOf, possibleTargets } from './graph.ts';
 import { type FormerCodeSearch, formerCodeSearch, linkedCandidates } from './hashed-codes.ts';
-import { planPresent, planPresentAndPast, queryPlans, type SearchDeps, targetCodeSql } from './scans.ts';
+import { planPresent, planPresentAndPast, targetCodeSql } from './scans.ts';
 
 export type CodeDeps = SearchDeps & { readonly pool: Db };
 

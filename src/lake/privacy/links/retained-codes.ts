@@ -5,6 +5,7 @@ import { allRows, quoteName } from '../../../platform/duckdb/session.ts';
 import { planFiles } from '../../iceberg/scan/scan.ts';
 import type { Field } from '../../iceberg/schema/schema.ts';
 import type { GovernedTable } from '../../policies/decide.ts';
+import { queryPlans, type SearchDeps } from '../../scan-groups.ts';
 import { hasValueSql, isAmongSql, subjectValueSql } from '../erasure/matching.ts';
 import { anyOf } from '../erasure/mentions.ts';
 import { keyOf } from '../erasure/returns/identity.ts';
@@ -13,7 +14,6 @@ import { retentionSql } from '../erasure/rules.ts';
 import type { LinkedPeriod, Subject } from '../erasure/subjects.ts';
 import { fieldsOf, isCopyTable, type LinkGraph } from './graph.ts';
 import { type Route, retentionRoutes, routesOfTable, type TableSubjects } from './retention-routes.ts';
-import { queryPlans, type SearchDeps } from './scans.ts';
 
 type Search = { readonly deps: SearchDeps; readonly graph: LinkGraph; readonly at: Date };
 

@@ -7,6 +7,7 @@
  * never changes direction, so the customer's row does not keep the campaigns.
  */
 
+import { keepsLinkedRows } from '../../iceberg/governance.ts';
 import { rawSourcesOf, sideTableOf } from '../../layouts/side-tables.ts';
 import { parseOrigin } from '../../lineage/lineage.ts';
 import { factsOf, type GovernedTable, lineagesOf } from '../../policies/decide.ts';
@@ -26,7 +27,7 @@ export type Route = {
 
 type Column = { readonly table: string; readonly column: string };
 
-const hasLinkedPeriod = ({ retain }: Subject): boolean => retain?.linked === true;
+const hasLinkedPeriod = ({ retain }: Subject): boolean => keepsLinkedRows(retain);
 
 const canKeep = ({ retaining, next }: Route): boolean => retaining.length + next.length > 0;
 

@@ -1,29 +1,13 @@
 /** Reads codes from a table's present and past rows. */
 
-import { join } from 'node:path';
-import { allRows, type DuckSession } from '../../../platform/duckdb/session.ts';
 import { codeBucketSql } from '../../../platform/privacy/person-codes.ts';
-import { openLakeCache } from '../../file-cache.ts';
 import { ancestry } from '../../iceberg/metadata.ts';
 import { planFiles, type ScanPlan } from '../../iceberg/scan/scan.ts';
-import type { Field } from '../../iceberg/schema/schema.ts';
 import type { Lake, Table } from '../../iceberg/table.ts';
-import { openSession } from '../../limits.ts';
-import { inGroups } from '../../maintenance/matching-files.ts';
-import { type ScanDeps, scanPlan } from '../../scan.ts';
 import { subjectValueSql } from '../erasure/matching.ts';
 import { listSql } from '../erasure/mentions.ts';
 import { parseTarget, type TypedColumn } from '../erasure/subjects.ts';
 import { heldCopiesOf, isCopyTable, type LinkGraph } from './graph.ts';
-
-export type SearchDeps = ScanDeps & { readonly session: DuckSession };
-
-/** Runs `work` in a new DuckDB session, for callers that have no session or whose session is busy. */
-export const withSearchDeps = async <T>(lake: Lake, work: (deps: SearchDeps) => Promise<T>): Promise<T> => {
-  await using session = await openSession(lake);
-  const files = await openLakeCache(lake, join(session.folder, 'cache'));
-  return await work({ lake, session, files });
-};
 
 /** Plans scans of a table's rows in the current snapshot and all its unexpired ancestors. Each file is read once. */
 export const planAllVersions = async (lake: Lake, table: Table): Promise<ScanPlan[]> => {
@@ -72,23 +56,6 @@ export const planPresentAndPast = async (
   const plans: ScanPlan[] = [];
   for (const { table } of tables) plans.push(...(await planAllVersions(lake, table)));
   return plans;
-};
-
-/** Runs a statement on each group of the plans' files, and returns all resulting rows. */
-export const queryPlans = async <Row>(
-  deps: SearchDeps,
-  plans: readonly ScanPlan[],
-  sqlFor: (relation: string, fields: readonly Field[]) => string,
-): Promise<Row[]> => {
-  const found: Row[][] = [];
-  for (const plan of plans)
-    for (const files of inGroups(deps, plan.files)) {
-      using rows = await scanPlan(deps, { ...plan, files });
-      found.push(
-        (await allRows(deps.session.connection, sqlFor(rows.relation, plan.schema.fields))) as Row[],
-      );
-    }
-  return found.flat();
 };
 
 /**

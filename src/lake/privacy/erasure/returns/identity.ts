@@ -29,7 +29,7 @@ import { rowHash } from '../../../policies/decide.ts';
 import { ownPolicy, type TablePolicy } from '../../../policies/table-policy.ts';
 import { requirePolicyFile } from '../../links/policy-file.ts';
 import { codeOf } from '../matching.ts';
-import { declaredSubjects, type Subject } from '../subjects.ts';
+import { declaredSubjects, deletingColumns, findField, type Subject } from '../subjects.ts';
 
 export type ShapeColumn = Pick<Field, 'name' | 'type'> & Partial<Pick<Field, 'doc' | 'required'>>;
 
@@ -182,7 +182,22 @@ export type Holder = {
   readonly person: ErasedPerson;
   readonly subjects: readonly Subject[];
   readonly identities: Identities;
+  /** The record has no key besides the person, so a source that sends them again gives no sign of a new relationship. */
+  readonly isUnkeyed?: boolean;
 };
+
+/**
+ * Returns the columns of a table's key that tell one of a person's records from another, such as a contract number. The
+ * person's own columns do not, and neither does the date of a daily extract.
+ */
+export const recordKeyOf = (shape: RecordShape, own: readonly Subject[]): string[] => {
+  const isDate = (name: string): boolean =>
+    /^(date|timestamp)/.test(String(findField(shape.columns, name)?.type));
+  return shape.key.filter((name) => !isDate(name) && !own.some(({ column }) => column === name));
+};
+
+/** Whether one person's erasure may remove a table's new rows, which it may not if others can own them too. */
+export const hasOneOwner = ({ subjects }: RecordShape): boolean => deletingColumns(subjects).length === 0;
 
 export type Values = readonly (readonly [name: string, value: string | null])[];
 

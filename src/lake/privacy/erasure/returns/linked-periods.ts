@@ -3,10 +3,10 @@
 import { allRows, type DuckSession } from '../../../../platform/duckdb/session.ts';
 import type { Screening } from '../../../../platform/privacy/screening.ts';
 import type { Lake } from '../../../iceberg/table.ts';
+import { withSearchDeps } from '../../../scan-groups.ts';
 import { type LinkGraph, readLinkGraph } from '../../links/graph.ts';
 import { withLinkedPeriods } from '../../links/retained-codes.ts';
 import { type Route, retentionRoutes } from '../../links/retention-routes.ts';
-import { withSearchDeps } from '../../links/scans.ts';
 import { subjectValueSql } from '../matching.ts';
 import { retentionSql } from '../rules.ts';
 import type { Subject } from '../subjects.ts';

@@ -16,10 +16,12 @@ import { editResponse, type Response, subjectText, textAt } from '../responses.t
 import { isLink, type Subject } from '../subjects.ts';
 import {
   type Holder,
+  hasOneOwner,
   identitiesOf,
   type People,
   peopleAt,
   type RecordShape,
+  recordKeyOf,
   shapeOf,
   type Values,
 } from './identity.ts';
@@ -76,9 +78,15 @@ const holdersOf = (
     const besidesPerson = key.filter(
       ([, value]) => value?.replace(/[.-]/g, '').padStart(11, '0') !== person.cpf,
     );
+    // A key that cannot be read, as after the source renamed its field, recognises nothing.
+    const lacksKey = (shape: RecordShape): boolean => {
+      const texts = recordKeyOf(shape, subjects).map((column) => columnText(shape, column, record, slice));
+      return texts.length === 0 || texts.includes(null);
+    };
     return {
       person,
       subjects,
+      isUnkeyed: shapes.every((shape) => hasOneOwner(shape) && lacksKey(shape)),
       identities: identitiesOf(subjects.some(isLink) ? [] : roles, {
         content: contentOf(record),
         key: [...new Map(besidesPerson)],
@@ -121,7 +129,13 @@ export const visitResponse = (
       record,
       isListed ? slice : {},
     );
-    return holders.length > 0 && visit(holders, record);
+    // A parent's item stands for all the records that are requested for it, which have silver's key.
+    const hasKeyedChildren = isParent && recordKeyOf(silver, silver.subjects).length > 0;
+    const isKeyed = hasKeyedChildren || (!isListed && !isParent);
+    return (
+      holders.length > 0 &&
+      visit(isKeyed ? holders.map((holder) => ({ ...holder, isUnkeyed: false })) : holders, record)
+    );
   });
 };
 

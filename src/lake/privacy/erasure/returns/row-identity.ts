@@ -11,11 +11,13 @@ import { rawValuesSql } from '../raw-rows.ts';
 import { isLink, type Subject } from '../subjects.ts';
 import {
   type Holder,
+  hasOneOwner,
   identitiesOf,
   othersColumns,
   type People,
   peopleAt,
   type RecordShape,
+  recordKeyOf,
   type ShapeColumn,
 } from './identity.ts';
 
@@ -96,6 +98,12 @@ export const cellsOf = ({ columns }: RecordShape, json: string): Map<string, str
   return new Map(columns.map(({ name }, at) => [name.toLowerCase(), values[at] ?? null]));
 };
 
+/** A rejected row has no columns of its own, so it counts as its table's rows do. */
+const isUnkeyedIn = (shape: RecordShape, subjects: readonly Subject[]): boolean => {
+  const table = shape.original ?? shape;
+  return hasOneOwner(table) && recordKeyOf(table, shape.original?.subjects ?? subjects).length === 0;
+};
+
 /** Returns the erased people whom a row identifies, each with the row's fingerprints. `json` comes from `rowSql`. */
 export const peopleInRow = (
   people: People,
@@ -131,7 +139,8 @@ export const peopleInRow = (
       // those columns were declared included them in its fingerprint, so compute that variant too.
       ...(others.length > 0 ? identitiesOf(cpfRoles, { content: whole, key: [] }) : []),
     ];
-    if (!subjects.some(({ parts }) => parts)) return { person, subjects, identities };
+    const isUnkeyed = isUnkeyedIn(shape, subjects);
+    if (!subjects.some(({ parts }) => parts)) return { person, subjects, identities, isUnkeyed };
 
     const stable = content.map(([name, value]) => {
       const parties = shape.subjects.filter(({ column }) => column === name);
@@ -143,6 +152,7 @@ export const peopleInRow = (
     return {
       person,
       subjects,
+      isUnkeyed,
       identities: [...identities, ...identitiesOf(roles, { content: stable, key: [] })],
     };
   });

@@ -82,7 +82,11 @@ const judgeCandidates = async (
         const isRetained = JSON.parse(retained)[watched.findIndex((each) => each.subject === subject)];
         return heldBy ?? (isRetained ? byRetention : undefined);
       };
-      const verdicts = judgeRecord(await screening.judgeIn(shape.table), holders, whyKept).map((verdict) => ({
+      const verdicts = judgeRecord(
+        await screening.judgeIn(shape.table, shape.original?.table),
+        holders,
+        whyKept,
+      ).map((verdict) => ({
         ...verdict,
         treatment: feasible(verdict.treatment, shape, verdict.subjects),
       }));

@@ -4,10 +4,11 @@ import { type RowHolds, readHolds, rowHolds } from '../../../../platform/privacy
 import type { Judge, Screening, Verdict } from '../../../../platform/privacy/screening.ts';
 import type { ErasedPeople, Suppression } from '../../../../platform/privacy/suppressions.ts';
 import type { Lake } from '../../../iceberg/table.ts';
+import { withSearchDeps } from '../../../scan-groups.ts';
 import { readLinkGraph } from '../../links/graph.ts';
 import { resolveHeldCodes } from '../../links/held-codes.ts';
-import { withSearchDeps } from '../../links/scans.ts';
 import type { Subject } from '../subjects.ts';
+import { isLink } from '../subjects.ts';
 import type { Holder } from './identity.ts';
 
 /**
@@ -40,7 +41,7 @@ const asDeclared = (
 };
 
 /**
- * Applies the table's current `erase` settings to a new record of a person whose new data is blocked. Also applies them
+ * Applies the table's current `erase` settings to a new record of a person who is blocked, or `staysOut`. Also applies them
  * to an erased record if the person was erased a second time, after filtering for the first erasure was ended: the
  * second erasure may be meant to correct a wrong setting, so the first one's decision is not reused.
  */
@@ -49,13 +50,17 @@ const revised = (
   suppression: Suppression,
   subjects: readonly Subject[],
   whyKept: WhyKept,
+  staysOut: boolean,
 ): Verdict => {
   if (verdict.isErasedAgain && subjects.length === 0) return { treatment: 'new', suppression };
   if (verdict.isErasedAgain) return asDeclared(suppression, subjects, whyKept) ?? verdict;
 
   const isUnderBlock = verdict.treatment === 'new' && (suppression.isBlocked || suppression.blockSuspendedBy);
-  const declared = isUnderBlock ? asDeclared(suppression, subjects, whyKept) : undefined;
-  return declared ? { ...declared, isByBlock: !declared.deferredBy } : verdict;
+  const declared = isUnderBlock || staysOut ? asDeclared(suppression, subjects, whyKept) : undefined;
+  if (!declared) return verdict;
+  return declared.deferredBy
+    ? declared
+    : { ...declared, isByBlock: Boolean(isUnderBlock), isByTable: !isUnderBlock };
 };
 
 /**
@@ -76,7 +81,21 @@ export const judgeRecord = (judge: Judge, holders: readonly Holder[], whyKept: W
     const hasOldCode = same.some((holder) => holder.person.suppressions[0].isByErasedCode);
     const kind = hasOldCode && !verdict.isDeferred ? 'old_code' : 'unblocked';
     const afterUnblock = isNew && suppression.isUnblocked ? kind : undefined;
-    return [{ ...revised(verdict, suppression, subjects, whyKept), afterUnblock, person, subjects, isNew }];
+    // A code that the person got after their erasure, such as a new contract's, is a new relationship.
+    const isOld = ({ subjects, person }: Holder): boolean =>
+      !subjects.some(isLink) || person.suppressions[0].isByErasedCode === true;
+    const isSameRelationship = same.some((holder) => holder.isUnkeyed) && same.every(isOld);
+    const staysOut =
+      isNew && verdict.wasErasedHere === true && isSameRelationship && !suppression.isUnblocked;
+    return [
+      {
+        ...revised(verdict, suppression, subjects, whyKept, staysOut),
+        afterUnblock,
+        person,
+        subjects,
+        isNew,
+      },
+    ];
   });
 
 /** Adds one record's verdicts to the screening's counters. Returns true if the record must be dropped. */
