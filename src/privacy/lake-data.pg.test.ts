@@ -119,9 +119,7 @@ describe('personal data in the lake', () => {
     await desk.db.query('DROP SCHEMA consorcio');
     expect(record).toContain('| participantes.documento | erased |');
     expect(record).toContain('| consorcio.consorciado.documento | kept |');
-    expect(record).toContain(
-      '| cpf | masked | delete | 30 days after fim, with its linked rows | Contrato |',
-    );
+    expect(record).toContain('| cpf | masked | delete | 30 days after fim | Contrato |');
   });
 });
 

@@ -180,6 +180,7 @@ export const leftoversOf = ({
     treatment !== 'expires' && (!dryRun || treatment === 'kept' || (isHeld && treatment !== 'erased'));
   const hasKeptRecords =
     isHeld ||
+    database.some(({ table }) => table === 'decisoes_credito') ||
     (archive !== null && hasRemainingData(archive)) ||
     [desk.kept, mandates.kept, mandates.documents.kept].some(({ length }) => length > 0);
   const isExported = ({ table, ground }: LakeRemainder): boolean =>

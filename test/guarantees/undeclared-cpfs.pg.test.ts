@@ -214,5 +214,5 @@ it('only `clear` lifts a mask: not a missing policy file, a restore, or dropping
   expect(await read('FROM a.saude')).toBe('1,,');
 
   await site.load('a.saude', rows, '--replace', '--personal', 'renda:clear,doenca:clear');
-  expect(await read('FROM a.saude')).toBe('1,5000,asma');
+  expect(await read('FROM a.saude')).toBe('1,5000.00,asma');
 });

@@ -23,9 +23,14 @@ export const pseudonymName = (column: string): string => `${column.toLowerCase()
 
 const contactName = /(^|_)(e_?mail|nome|name|telefone|fone|celular|phone|endereco)s?(_|$)/i;
 
-/** A mask shows nothing of a number, which may be a salary, so a number must be named or declared as a CPF. */
-const mayHoldCpfs = ({ name, type }: Field, { personal }: TablePolicy): boolean => {
-  const isDocument = documentName.test(name) || personal.get(name.toLowerCase())?.erase !== undefined;
+const holdsDocuments = (column: string, { personal, foundCpfs = [] }: TablePolicy): boolean =>
+  documentName.test(column) ||
+  personal.get(column.toLowerCase())?.erase !== undefined ||
+  foundCpfs.includes(column.toLowerCase());
+
+/** A mask shows nothing of a number, which may be a salary, so a number must be known as a CPF. */
+const mayHoldCpfs = ({ name, type }: Field, policy: TablePolicy): boolean => {
+  const isDocument = holdsDocuments(name, policy);
   const element = typeof type !== 'string' && type.type === 'list' ? type.element : type;
 
   if (element === 'string') return isDocument || !contactName.test(name);
@@ -34,12 +39,10 @@ const mayHoldCpfs = ({ name, type }: Field, { personal }: TablePolicy): boolean 
 
 /**
  * Whether a masked column probably has other codes than CPFs and CNPJs, whose pseudonyms are null: it is declared as a
- * link, or neither its name nor its declaration says that it has documents.
+ * link, or nothing says that it has documents.
  */
-export const mayHoldOtherCodes = ({ name }: Field, { personal }: TablePolicy): boolean => {
-  const { erase, via } = personal.get(name.toLowerCase()) ?? {};
-  return via !== undefined || (erase === undefined && !documentName.test(name));
-};
+export const mayHoldOtherCodes = ({ name }: Field, policy: TablePolicy): boolean =>
+  policy.personal.get(name.toLowerCase())?.via !== undefined || !holdsDocuments(name, policy);
 
 /** Returns the masked columns that have a pseudonym, by its name. A stored column of that name takes precedence. */
 export const pseudonymColumns = (

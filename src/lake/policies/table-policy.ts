@@ -39,6 +39,8 @@ export type TablePolicy = {
   readonly onlyArea?: string;
   /** The personal columns, keyed by lower-case name. */
   readonly personal: ReadonlyMap<string, PersonalColumn>;
+  /** The columns in which CPFs were found, in lower case. */
+  readonly foundCpfs?: readonly string[];
   /** The masks that `readerPolicy` adds, by lower-case column name. */
   readonly readerMasks?: ReadonlyMap<string, ReaderMask>;
   /**
@@ -137,6 +139,9 @@ export const ownPolicy = (
   const origin = builtIn || !policies.builtIn ? 'the built-in policies' : `the entry ${name}`;
   const remembered = rememberedMasks(properties);
   const kept = masksStillKept(remembered, { declared, listed });
+  const foundCpfs = Object.keys(remembered.found).filter(
+    (column) => remembered.found[column]?.kind === 'cpf',
+  );
   const hasOwnMasks = declared.length + kept.length + Object.keys(remembered.found).length > 0;
 
   const policy: TablePolicy = {
@@ -148,6 +153,7 @@ export const ownPolicy = (
     readersEntry,
     area,
     personal: mergePersonal([...declared, ...listed, ...kept]),
+    ...(foundCpfs.length > 0 && { foundCpfs }),
     layout: declaredSource(properties),
     purposes: entry.purposes.length === 0 && hasOwnMasks ? Object.keys(policies.purposes) : entry.purposes,
     reasons: [
