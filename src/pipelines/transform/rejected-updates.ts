@@ -12,6 +12,7 @@ import type { Pipeline } from '../definition/declaration.ts';
 import { silverTable } from '../schema/silver-tables.ts';
 import type { Lines, SilverDeps } from './2-select/lines.ts';
 import { newestOf } from './2-select/order/rules.ts';
+import { findParents, namesOf, parentValuesSql } from './2-select/parents/parents.ts';
 import type { MergedSilver } from './3-merge/merge-lines.ts';
 import { sameKey } from './3-merge/versions-sql.ts';
 import { list, openStage } from './workspace.ts';
@@ -62,10 +63,33 @@ const remainingSql = async (
     WHERE NOT EXISTS (SELECT 1 FROM ${lines} l WHERE ${sameKey(key, 'l', 'c')})`;
 };
 
-/** This merge's rejected records whose key has a current row, and no later accepted one. */
-const newSql = (pipeline: Pipeline, entries: string, current: string, { typed, lines }: Lines): string => {
+/** The columns of silver that identify and rank a record's rows, and the typed records with those names. */
+type Identity = {
+  readonly key: readonly string[];
+  readonly newest: readonly string[];
+  readonly typed: string;
+};
+
+/** Undefined if `silver.sql` computes the key and the rows have no parent, since a rejected record then has neither. */
+const identityOf = async (pipeline: Pipeline, lines: Lines): Promise<Identity | undefined> => {
   const { key, columns } = pipeline.silver;
+  const parents = await findParents(pipeline, lines.columns);
+  if (parents?.arriveAs === 'record') {
+    const typed = `(SELECT ${parentValuesSql(parents)}, captura_id, posicao, _seen_at FROM ${lines.typed})`;
+    return { key: namesOf(parents.key), newest: namesOf(parents.newest), typed };
+  }
+
   const newest = newestOf(pipeline).filter((name) => name in columns);
+  return key.every((name) => name in columns) ? { key, newest, typed: lines.typed } : undefined;
+};
+
+/** This merge's rejected records whose key has a current row, and no later accepted one. */
+const newSql = (
+  { key, newest, typed }: Identity,
+  entries: string,
+  current: string,
+  { lines }: Lines,
+): string => {
   const isOlder =
     newest.length > 0 ? `coalesce((${list(newest, 'r')}) < (${list(newest, 'c')}), false)` : 'false';
 
@@ -84,17 +108,17 @@ export const findRejectedUpdates = async (
   { lines, merged }: { readonly lines: Lines; readonly merged: MergedSilver },
   entries: string | undefined,
 ): Promise<RejectedUpdate[] | undefined> => {
-  const { key, columns } = pipeline.silver;
+  const identity = await identityOf(pipeline, lines);
+  const key = identity?.key ?? pipeline.silver.key;
   const earlier = await readRejectedUpdates(deps.pool, pipeline.name);
-  // If `silver.sql` computes the key, a rejected record has none.
-  const hasRejected = entries !== undefined && key.every((name) => name in columns);
+  const hasRejected = entries !== undefined && identity !== undefined;
   const carried = merged.rebuild ? [] : earlier;
   if (!hasRejected && carried.length === 0) return earlier.length > 0 ? [] : undefined;
 
   const current = await merged.rows();
   const selects = [
     ...(carried.length > 0 ? [await remainingSql(deps, key, carried, current, lines.lines)] : []),
-    ...(hasRejected ? [newSql(pipeline, entries, current, lines)] : []),
+    ...(hasRejected ? [newSql(identity, entries, current, lines)] : []),
   ];
   const found = (await allRows(deps.session.connection, selects.join(' UNION '))) as RejectedUpdate[];
   return found.length + earlier.length > 0 ? found : undefined;

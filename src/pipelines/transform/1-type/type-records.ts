@@ -322,7 +322,10 @@ const noticesOf = (
       pipeline.name,
       `no record has ${gone.map((column) => `"${column}"`).join(', ')} any more`,
     );
-  const fields = new Set(summaries.flatMap(({ extras }) => extras.flatMap(({ field }) => field ?? [])));
+  // `silver.sql` gives a new field a column only if it selects all.
+  const { sql = '*' } = pipeline.silver;
+  const added = /(^|[\s,.])\*/.test(sql) ? summaries.flatMap(({ extras }) => extras) : [];
+  const fields = new Set(added.flatMap(({ field }) => field ?? []));
   const tooMany = summaries.reduce((max, summary) => Math.max(max, summary.tooMany), 0);
   return [
     ...(table ? [] : gone).map((column) => `no record has the field of column ${column}`),

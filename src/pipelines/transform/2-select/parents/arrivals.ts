@@ -15,7 +15,7 @@ import {
 } from '../../../extract/capture-sets.ts';
 import { fill, list, openStage, rejectedSql, type Tables } from '../../workspace.ts';
 import type { SilverDeps } from '../lines.ts';
-import { namesOf, type Parents } from './parents.ts';
+import { namesOf, type Parents, parentValuesSql } from './parents.ts';
 
 export type Arrivals = {
   /** The arrivals that remove the rows which they lack. */
@@ -36,16 +36,11 @@ export const recordArrivals = (
   parents: Parents,
   { name, typed, faults, selected }: Tables<'typed' | 'faults'> & { name: string; selected: string },
 ): Promise<string> => {
-  const columns = new Map(
-    [...parents.key, ...parents.newest].map((column) => [column.name, column.declared]),
-  );
-  const values = [...columns].map(([column, declared]) => `${quoteName(declared)} AS ${quoteName(column)}`);
-
   return fill(
     session,
     name,
     `SELECT * FROM (
-       SELECT ${values.join(', ')}, _line AS _arrival, captura_id, _set, _seen_at, _registro, posicao,
+       SELECT ${parentValuesSql(parents)}, _line AS _arrival, captura_id, _set, _seen_at, _registro, posicao,
          _outcome = 'delete' OR _registro NOT IN (SELECT _registro FROM ${selected}) AS _deletes
        FROM ${typed} WHERE _outcome IN ('row', 'delete') AND _registro NOT IN (${rejectedSql(faults)}))
      WHERE ${hasKeySql(parents)}`,

@@ -11,6 +11,7 @@ import { type TestDatabase, testDatabase } from '../../../../../test/services/se
 import { definePipeline } from '../../../define.ts';
 import type { Pipeline } from '../../../definition/declaration.ts';
 import { backfillWindows } from '../../../due-windows.ts';
+import { describeRejectedUpdates } from '../../rejected-updates.ts';
 
 let database: TestDatabase;
 let fixture: PipelineFixture;
@@ -28,12 +29,16 @@ afterAll(async () => {
 const clock = () => new Date(Date.UTC(2024, 1, 1) + ++now);
 const windows = [{ every: 'day', from: '2024-01-01', catchUpSpan: 1 }] as const;
 
-/** Loads a day of January 2024, and returns the window's error, if it had one. */
-const load = async (pipeline: Pipeline, day: number): Promise<string | undefined> => {
+/** Loads a day of January 2024. */
+const run = async (pipeline: Pipeline, day: number) => {
   const [from, to] = [day, day + 1].map((each) => new Date(Date.UTC(2024, 0, each)));
   const due = await backfillWindows(database.pool, pipeline, { cadence: 'daily', from, to });
-  return fixture.run(pipeline, { windows: due }, { clock }).then((run) => run.windows[0]?.error, String);
+  return fixture.run(pipeline, { windows: due }, { clock });
 };
+
+/** Returns the error of a day's load, if it had one. */
+const load = (pipeline: Pipeline, day: number): Promise<string | undefined> =>
+  run(pipeline, day).then(({ windows }) => windows[0]?.error, String);
 
 const rebuild = (pipeline: Pipeline) => fixture.run(pipeline, { windows: [], rebuild: true }, { clock });
 
@@ -108,7 +113,7 @@ describe('records that silver.sql unnests', () => {
     expect(await rowsOf(pipeline.name)).toEqual(['1:b']);
   });
 
-  it('remove nothing if they are quarantined', async () => {
+  it('remove nothing if they are quarantined, and leave the pipeline incomplete until the next version', async () => {
     const pipeline = unnesting('rejected', { budget: { rows: 5 } });
     answer(order(1, 'ab'));
     await load(pipeline, 1);
@@ -117,6 +122,11 @@ describe('records that silver.sql unnests', () => {
     await load(pipeline, 2);
 
     expect(await rowsOf('rejected')).toEqual(['1:a', '1:b']);
+    expect(await describeRejectedUpdates(database.pool, pipeline)).toHaveLength(1);
+
+    answer(order(1, 'ab'), order(2, 'c', { note: 'not selected' }));
+    expect(JSON.stringify(await run(pipeline, 3))).not.toContain('new field');
+    expect(await describeRejectedUpdates(database.pool, pipeline)).toEqual([]);
   });
 
   it.each([

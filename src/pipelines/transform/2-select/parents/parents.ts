@@ -1,5 +1,5 @@
 /** Says which of a pipeline's declared columns identify and rank the parents of its rows. */
-import type { DuckSession } from '../../../../platform/duckdb/session.ts';
+import { type DuckSession, quoteName } from '../../../../platform/duckdb/session.ts';
 import { ExpectedError } from '../../../../platform/errors.ts';
 import { sourceSlice } from '../../../definition/column-rules.ts';
 import type { Pipeline } from '../../../definition/declaration.ts';
@@ -21,6 +21,14 @@ export type Parents = {
 };
 
 export const namesOf = (columns: readonly ParentColumn[]): string[] => columns.map(({ name }) => name);
+
+/** Returns a SELECT list that gives a typed record's parent key and `newest` columns the names that they have in silver. */
+export const parentValuesSql = ({ key, newest }: Parents): string => {
+  const values = [...key, ...newest].map(
+    ({ name, declared }) => `${quoteName(declared)} AS ${quoteName(name)}`,
+  );
+  return [...new Set(values)].join(', ');
+};
 
 /**
  * Returns undefined if no parent replaces its rows.
