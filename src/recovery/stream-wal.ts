@@ -86,7 +86,7 @@ export const streamWal = async (deps: StreamWalDeps): Promise<void> => {
 const defaultCheckEveryMs = 30_000;
 
 /** How long the WAL stays unconfirmed for the first copy of the files. A longer copy must not leave orders without theirs. */
-const catchUpMs = 2_000;
+const catchUpMs = 1_000;
 
 const followServer = async (
   deps: StreamWalDeps,
@@ -99,6 +99,7 @@ const followServer = async (
   const signal = AbortSignal.any([deps.signal, stream.signal]);
   let checking: Promise<unknown> = Promise.resolve();
   let restorable = false;
+  let isCopying = false;
   const check = async (present: WalStart): Promise<void> => {
     const covered = await isCovered(present);
     if (!covered && (restorable || (await areBackupsGone(db, present)))) {
@@ -138,13 +139,22 @@ const followServer = async (
       const url = configuredStoreUrl(config);
       checking = Promise.all([
         keepCopying({ db, url, backup: start.archive, signal, notice, onCaughtUp: caughtUp.resolve }),
-        Promise.race([caughtUp.promise, sleep(catchUpMs, undefined, { ref: false })]).then(() =>
-          keepChecking(start, stored),
-        ),
+        Promise.race([caughtUp.promise, sleep(catchUpMs, undefined, { ref: false })]).then(() => {
+          isCopying = true;
+        }),
+        keepChecking(start, stored),
         keepHomeFiles({ ...deps, signal }, start),
       ]);
     };
-    await receiveWal({ ...connection, db, store, signal, timing, isRestorable: () => restorable, onStart });
+    await receiveWal({
+      ...connection,
+      db,
+      store,
+      signal,
+      timing,
+      isRestorable: () => restorable && isCopying,
+      onStart,
+    });
   } finally {
     stream.abort();
     await checking;
