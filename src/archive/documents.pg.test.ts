@@ -92,6 +92,29 @@ describe('documents as numbers', () => {
     expect((await site.produce(...ofCustomer(twinCnpj))).coverage.skipped).toEqual({ count: 1 });
   });
 
+  it('are erased, and those that fit both kinds are to do until the order says whose they are', async () => {
+    const erase = async (client: string) =>
+      (await site.archive('erase', '--client', client, '--reference', 'LGPD-1')).stdout;
+    const stored = async () => JSON.stringify(await site.sql('FROM ordens.ordens_arquivadas'));
+    const twin = (document: string | number) => order('2', { signers: [{ document, name: 'Rui Prado' }] });
+    await archive(
+      order('1', { events: [{ by: Number(ana), text: `por ${Number(ana)}` }] }),
+      twin(Number(twinCpf)),
+    );
+    await site.archive('area', 'GIRO', '--retention-months', '1');
+
+    await erase(ana);
+    expect(await stored()).not.toMatch(/1234567113|Ana Lima/);
+
+    expect(await erase(twinCpf)).toContain('to do: the id in 2 has no leading zeros');
+    expect(await stored()).toContain(`${twinCpf}?`);
+
+    await archive(twin(twinCpf));
+    expect(await erase(twinCnpj)).toMatch(/^0 orders found(?!.*to do)/s);
+    expect(await erase(twinCpf)).not.toContain('to do');
+    expect(await stored()).not.toMatch(/123456797|Rui Prado/);
+  });
+
   it("are not mistaken for customer codes, even one that has a CPF's check digits", async () => {
     const withCode = (code: number) => order(String(code), { customer: { document: code } });
     const codes = [1234567113, 1234567114, 1234567115, 1234567116, 4711];
@@ -139,6 +162,19 @@ describe('a corrected mapping', () => {
     expect(await areasOf()).toEqual({ giro: ['1'], cambio: ['2'] });
   });
 
+  it('moves an order that an erasure changed', async () => {
+    await site.map({}, { area_id: 'origin' });
+    await archive(order('1'));
+    await site.archive('area', 'CAMBIO', '--retention-months', '1');
+    await site.archive('erase', '--client', ana, '--reference', 'LGPD-1');
+
+    await site.map();
+    await site.archive('run');
+
+    expect(await areasOf()).toEqual({ giro: ['1'], cambio: [] });
+    expect((await site.archive('show', '1')).stdout).toContain('anonimizado');
+  });
+
   it('takes an open order out of the archive once it is restored', async () => {
     const open = order('1', { status: 'PENDING' });
     await site.map({ statuses: { ...javaMapping.statuses, PENDING: 'concluida' } });
@@ -156,6 +192,7 @@ describe('a corrected mapping', () => {
 
 it('no replayed or partial write undoes an erasure', async () => {
   await archive(order('1'), order('2'));
+  await site.archive('area', 'GIRO', '--retention-months', '1');
   await site.archive('erase', '--client', ana, '--reference', 'LGPD-1');
 
   await site.put(order('1', { createdAt: new Date().toISOString() }), {

@@ -7,7 +7,7 @@ import { type OpenedArchive, withArchive } from '../dependencies.ts';
 import { copyPurger } from '../erasure/copies.ts';
 import { type Erased, erase } from '../erasure/erase.ts';
 import type { Subject } from '../erasure/find-subject.ts';
-import { otherCopiesText } from '../erasure/outcome.ts';
+import { ambiguousText, otherCopiesText } from '../erasure/outcome.ts';
 import { type Identifier, parseIdentifier } from '../erasure/pii-scan.ts';
 import { archiveStatus } from '../run/status.ts';
 import { type Bucket, lifecycleRules, openBucket } from '../table/bucket-lifecycle.ts';
@@ -54,7 +54,8 @@ export const eraseCommand = async (
   await writeOutput(context, options.json, erased, erasedText(erased));
 
   const isUnchecked = erased.copies.some(({ error }) => error !== undefined);
-  if (isUnchecked || erased.retained.length + erased.refs.length > 0) context.setExitCode(1);
+  if (isUnchecked || erased.retained.length + erased.ambiguous.length + erased.refs.length > 0)
+    context.setExitCode(1);
 };
 
 /** Calls `erase` with the command line's dependencies. Returns null if nothing has been archived yet. */
@@ -104,6 +105,7 @@ const erasedText = (result: Erased): string => {
     );
   if (retained.length > 0)
     lines.push(`refused: ${plainCount(retained.length, 'order')} must be kept; nothing was erased`);
+  if (result.ambiguous.length > 0) lines.push(`to do: ${ambiguousText(result.ambiguous)}`);
   if (erasureId)
     lines.push(
       `${erasureId}: ${plainCount(result.erased, 'order')} erased, ${result.anonymised} anonymised, ${plainCount(result.files, 'file')} rewritten, ${plainCount(result.snapshots, 'snapshot')} and ${result.versions} object versions removed`,

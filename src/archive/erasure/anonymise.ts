@@ -7,6 +7,7 @@ import {
   setAttribute,
   textOf,
 } from '../items/item.ts';
+import { bareId } from '../items/party-ids.ts';
 import { rowOf } from '../items/row-codec.ts';
 import { withoutParticipantSources } from '../mapping/rename.ts';
 import { isClient } from './client-id.ts';
@@ -73,7 +74,10 @@ export const hasRemains = (item: Item): boolean =>
   canonicalItem(withoutRemains(item)) !== canonicalItem(item);
 
 const cleaner = (clientId: string | undefined, finder: Finder): Clean => {
-  const isPerson = (id: string | undefined): boolean => clientId !== undefined && isClient(id, clientId);
+  // In the person's own order, their document may also be a number, which has lost its leading zeros.
+  const document = readDocument(clientId ?? '');
+  const isPerson = (id: string | undefined): boolean =>
+    clientId !== undefined && (isClient(id, clientId) || (document !== undefined && id === bareId(document)));
   const spellings = clientId
     ? [...new Set([clientId, ...documentSpellings(readDocument(clientId) ?? clientId)])]
     : [];

@@ -128,6 +128,8 @@ export const erase = (deps: EraseDeps, request: EraseRequest) =>
     const none = {
       erasureId: null,
       found: withVersions(orders, superseded),
+      /** The ids of the orders whose party is either the person or a company with the same digits. They are not changed. */
+      ambiguous: search.ambiguous,
       /** Mentions of the person in other people's orders. */
       mentions: reportedMentions(mentioned, null),
       /** Orders under a retention period or legal hold. If there are any, only a partial erasure changes anything. */
@@ -171,7 +173,7 @@ export const erase = (deps: EraseDeps, request: EraseRequest) =>
     await purgeStrayFiles(
       deps,
       (row) =>
-        (roleOf(row, request.subject) !== null && !retainedIds.has(row.ordem_id)) ||
+        (roleOf(search.subjectIds.read(row), request.subject) !== null && !retainedIds.has(row.ordem_id)) ||
         versions.has(rowKey(row)),
     );
     const erasureId = newId('era', now);
@@ -352,7 +354,8 @@ const rewriteFile = async (
     for (const row of rows) {
       const { finder } = search;
       const isChanged = versions.has(rowKey(row));
-      const role = isChanged ? roleOf(row, subject) : null;
+      const named = isChanged ? search.subjectIds.read(row) : row;
+      const role = isChanged ? roleOf(named, subject) : null;
       const isMentioned = !role && isChanged;
       stager ??= openStage(session.folder, row.area_id, monthOf(row.data_criacao).from);
       if (!role && !isMentioned) stager.add(stagedOrder(row, row.hash_versao, row.arquivado_em));
@@ -360,7 +363,7 @@ const rewriteFile = async (
       // An order that someone else requested is only anonymised, even in `erase` mode.
       else if (!isMentioned && mode === 'erase' && role !== 'participant') erased++;
       else {
-        const whole = itemOf(row);
+        const whole = itemOf(named);
         const item = isMentioned
           ? withoutMentions(whole, finder)
           : anonymous(whole, 'clientId' in subject ? subject.clientId : row.cliente_requisitante_id, finder);

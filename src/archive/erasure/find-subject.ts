@@ -3,7 +3,9 @@ import type { Db } from '../../platform/postgres/pool.ts';
 import { type Hold, holdsOn, readHolds } from '../../platform/privacy/holds.ts';
 import { instantOf } from '../items/instant.ts';
 import { type Item, textOf } from '../items/item.ts';
+import { bareId, possibleDocuments } from '../items/party-ids.ts';
 import { itemOf } from '../items/row-codec.ts';
+import { currentFirst } from '../table/current-version.ts';
 import { planOrders } from '../table/lookup-index.ts';
 import type { ArchivedRow } from '../table/parquet-reader.ts';
 import { rowsOfFile } from '../table/reader.ts';
@@ -12,6 +14,7 @@ import { isClient } from './client-id.ts';
 import { namesIn } from './names.ts';
 import { type Identifier, identifiersOf, type Mention, openFinder } from './pii-scan.ts';
 import { isAbandoned } from './retention.ts';
+import { openSubjectIds, type SubjectIds } from './subject-ids.ts';
 
 /** The subject of an erasure: a client, as requester or participant, or specific orders. */
 export type Subject = { readonly clientId: string } | { readonly orderIds: readonly string[] };
@@ -53,7 +56,10 @@ export const holdsOnRow = (holds: readonly Hold[], row: ArchivedRow): Hold[] =>
     orderId: row.ordem_id,
     areaId: row.area_id,
     contractId: row.contrato_id,
-    clients: [row.cliente_requisitante_id, ...(row.cliente_participante_id ?? [])],
+    clients: [row.cliente_requisitante_id, ...(row.cliente_participante_id ?? [])].flatMap((id) => [
+      id,
+      ...possibleDocuments(id),
+    ]),
     text: () => Object.values(row).join('\n'),
   });
 
@@ -101,9 +107,15 @@ const findVersions = async (
   table: Table,
   {
     subject,
+    subjectIds,
     found,
     onRow,
-  }: { subject: Subject; found: readonly FoundOrder[]; onRow: (row: ArchivedRow) => void },
+  }: {
+    subject: Subject;
+    subjectIds: SubjectIds;
+    found: readonly FoundOrder[];
+    onRow: (row: ArchivedRow) => void;
+  },
 ) => {
   const ids = new Set(found.map(({ orderId }) => orderId));
   const keys = new Set(found.map(orderKey));
@@ -113,26 +125,27 @@ const findVersions = async (
   const read: {
     version: FoundOrder;
     requester: string;
-    counter: number;
-    archivedAt: number;
+    item: Item;
+    archivedAt: Date;
     isRequested: boolean;
   }[] = [];
   for (const { file } of (await planOrders(deps, table, [...ids])).files) {
     for await (const rows of rowsOfFile(deps.lake.store, file)) {
-      for (const row of rows.filter(isVersion)) {
+      for (const row of rows.filter(isVersion).map(subjectIds.read)) {
+        const item = itemOf(row);
         onRow(row);
         read.push({
-          version: foundOrder(row, itemOf(row), 'named', file.path),
-          requester: row.cliente_requisitante_id,
-          counter: Number(row.versao ?? -1),
-          archivedAt: row.arquivado_em.getTime(),
+          version: foundOrder(row, item, 'named', file.path),
+          requester: bareId(row.cliente_requisitante_id),
+          item,
+          archivedAt: row.arquivado_em,
           isRequested: roleOf(row, subject) === 'requester',
         });
       }
     }
   }
 
-  read.sort((one, other) => one.counter - other.counter || one.archivedAt - other.archivedAt);
+  read.sort(currentFirst).reverse();
   const latest = new Map(read.map((each) => [orderKey(each.version), each]));
   const requesters = new Set(read.map(({ version, requester }) => `${version.orderId}\n${requester}`));
   return {
@@ -141,7 +154,7 @@ const findVersions = async (
     isAnotherOrder: ({ orderId, createdAt, requester }: OrderIdentity): boolean =>
       createdAt !== undefined &&
       !keys.has(orderKey({ orderId, createdAt })) &&
-      !requesters.has(`${orderId}\n${requester}`),
+      !requesters.has(`${orderId}\n${bareId(requester ?? '')}`),
     /** The versions from before the subject became the order's requester. */
     superseded: read.flatMap(({ version, isRequested }) =>
       !isRequested && latest.get(orderKey(version))?.isRequested ? version : [],
@@ -180,25 +193,38 @@ export const findSubject = async (
     holds.set(row.ordem_id, [...new Set([...(holds.get(row.ordem_id) ?? own), ...holdsOnRow(inForce, row)])]);
   };
   const orders: FoundOrder[] = [];
-  const identifiers: Identifier[] = [...known];
+  const subjectIds = await openSubjectIds(lake, table, 'clientId' in subject ? subject.clientId : undefined);
+  const identifiers: Identifier[] = [...known, ...subjectIds.identifiers];
   const names = new Set<string>();
   const anonymised: string[] = [];
+  const doubtful: { row: ArchivedRow; path: string }[] = [];
+  const take = (row: ArchivedRow, path: string): void => {
+    const role = roleOf(row, subject);
+    if (!role) return;
+    const item = itemOf(row);
+    noteHolds(row);
+    orders.push(foundOrder(row, item, role, path));
+    if (!('clientId' in subject)) return;
+    identifiers.push(...identifiersOf(item, subject.clientId));
+    for (const name of namesIn(item, (text) => isClient(text, subject.clientId))) names.add(name);
+  };
+
   for (const file of named?.files.map((each) => each.file) ?? all) {
     for await (const rows of rowsOfFile(lake.store, file)) {
       for (const row of rows) {
         if (row.cliente_participante_id?.includes(anonymousId)) anonymised.push(row.ordem_id);
-        const role = roleOf(row, subject);
-        if (!role) continue;
-        const item = itemOf(row);
-        noteHolds(row);
-        orders.push(foundOrder(row, item, role, file.path));
-        if (!('clientId' in subject)) continue;
-
-        identifiers.push(...identifiersOf(item, subject.clientId));
-        for (const name of namesIn(item, (text) => isClient(text, subject.clientId))) names.add(name);
+        subjectIds.note(row);
+        if (subjectIds.isAmbiguous(row)) doubtful.push({ row, path: file.path });
+        else take(subjectIds.read(row), file.path);
       }
     }
   }
+  for (const { row, path } of doubtful) take(subjectIds.read(row), path);
+  /** The orders whose party is either the person, or a company whose CNPJ has the same digits. */
+  const ambiguous = [
+    ...new Set(doubtful.flatMap(({ row }) => (subjectIds.isSettled(row) ? [] : row.ordem_id))),
+  ].sort();
+
   const finder = openFinder(identifiers, [...names]);
   const mentioned: MentionedOrder[] = [];
   const replaced = await ordersChangedEarlier(pool, anonymised);
@@ -209,7 +235,8 @@ export const findSubject = async (
     for await (const rows of rowsOfFile(lake.store, file)) {
       for (const row of rows) {
         const wasCleaned = replaced.has(row.ordem_id);
-        if (!(wasCleaned || finder.mayMention(row)) || roleOf(row, subject)) continue;
+        if (!(wasCleaned || finder.mayMention(row))) continue;
+        if (subjectIds.isAmbiguous(row) || roleOf(subjectIds.read(row), subject)) continue;
         const item = itemOf(row);
         noteHolds(row);
         const mentions = finder.find(item);
@@ -220,7 +247,7 @@ export const findSubject = async (
     }
   }
   const found = [...orders, ...mentioned, ...incomplete];
-  const versions = await findVersions(deps, table, { subject, found, onRow: noteHolds });
+  const versions = await findVersions(deps, table, { subject, subjectIds, found, onRow: noteHolds });
 
   /** The table's data files, by path. */
   const files = new Map(plan.files.map((each) => [each.file.path, each]));
@@ -231,5 +258,5 @@ export const findSubject = async (
       ...inForce.filter((hold) => hold.kind === 'order' && hold.subject === orderId),
     ];
 
-  return { orders, mentioned, incomplete, ...versions, finder, files, holdsOf };
+  return { orders, mentioned, incomplete, ambiguous, subjectIds, ...versions, finder, files, holdsOf };
 };

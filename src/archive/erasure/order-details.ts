@@ -2,6 +2,7 @@ import { findTable, type Lake, planFiles } from '../../lake/lake.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { textOf } from '../items/item.ts';
 import { itemOf } from '../items/row-codec.ts';
+import { currentFirst } from '../table/current-version.ts';
 import type { ArchivedRow } from '../table/parquet-reader.ts';
 import { rowsOfFile } from '../table/reader.ts';
 import { archivedOrdersTable } from '../table/schema.ts';
@@ -36,9 +37,9 @@ export const readOrderDetails = async (
 
   const rules = await rulesByArea(db);
   const details = new Map<string, OrderDetails>();
-  // An order's latest version comes last, and so replaces the others.
-  for (const row of found.sort((a, b) => a.arquivado_em.getTime() - b.arquivado_em.getTime())) {
-    const item = itemOf(row);
+  // An order's current version comes last, and so replaces the others.
+  const versions = found.map((row) => ({ row, item: itemOf(row), archivedAt: row.arquivado_em }));
+  for (const { row, item } of versions.sort(currentFirst).reverse()) {
     const end = retentionEnd(rules.get(row.area_id), updatedAtOf(row, item));
     details.set(row.ordem_id, {
       ownName: isClient(row.cliente_requisitante_id, cpf) ? (textOf(item.nome_requisitante) ?? null) : null,

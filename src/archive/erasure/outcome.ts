@@ -49,6 +49,11 @@ export const otherCopiesText = ({
   return lines;
 };
 
-/** Whether the person is still in the archive, or may be in DynamoDB, after an erasure. */
-export const hasRemainingData = ({ retained, refs, copies, mentions }: Erased): boolean =>
-  retained.length + refs.length + copies.length > 0 || mentions.some(({ outcome }) => outcome === 'kept');
+/** What an officer must do about the archived orders whose party may be the person. */
+export const ambiguousText = (orderIds: readonly string[]): string =>
+  `the id in ${orderIds.join(', ')} has no leading zeros, and fits both the CPF and a CNPJ. Restore each order with \`lastro archive restore --order ID --keep-days 1\`, have the order service store the id as text with all its digits, and erase again once it is archived`;
+
+/** Whether the person is still in the archive, or may be there or in DynamoDB, after an erasure. */
+export const hasRemainingData = ({ retained, ambiguous, refs, copies, mentions }: Erased): boolean =>
+  retained.length + ambiguous.length + refs.length + copies.length > 0 ||
+  mentions.some(({ outcome }) => outcome === 'kept');

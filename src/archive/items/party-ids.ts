@@ -23,6 +23,12 @@ const paddings = (digits: string): string[] => {
   return (['cpf', 'cnpj'] as const).flatMap((kind) => readDocument(short, kind) ?? []);
 };
 
+/** An id without punctuation, leading zeros or mark. It is the same for all forms of a document. */
+export const bareId = (id: string): string => withoutZeros(plainDocument(id).replace(ambiguousMark, ''));
+
+/** The documents that a numeric id may stand for, whatever its column holds. */
+export const possibleDocuments = (id: string): string[] => (readDocument(id) ? [] : paddings(bareId(id)));
+
 const mayBeDocument = /^[\d\s./-]{3,20}$|^\w{2}\.\w{3}\.\w{3}\/\w{4}-\d\d$/;
 
 /**
@@ -98,9 +104,7 @@ const jsonTokens = /"(?:[^"\\]|\\.)*"|-?\d[\d.eE+-]*/gs;
 
 /** Masks, in an order's JSON text, the CPFs of its parties that are written without their leading zeros. */
 export const maskShortCpfs = (json: string, ids: readonly string[]): string => {
-  const shorts = new Set(
-    ids.filter((id) => shortCpf.test(id)).map((id) => withoutZeros(id.replace(ambiguousMark, ''))),
-  );
+  const shorts = new Set(ids.filter((id) => shortCpf.test(id)).map(bareId));
   const masked = (digits: string): string =>
     shorts.has(withoutZeros(digits)) ? maskCpf(withoutZeros(digits).padStart(11, '0')) : digits;
 

@@ -1,6 +1,7 @@
 // Gives the ids of an order's parties their archived form. The item as it was stored can still be rebuilt.
 
 import { type AttributeValue, canonicalItem, type Item, mark, storedItem, textOf } from '../items/item.ts';
+import type { IdKind } from '../items/party-ids.ts';
 import { archivedId, type IdKinds, idKindsOf } from '../items/party-ids.ts';
 import { partiesOf } from '../items/row-codec.ts';
 import { isAdded, withConverted, withRecord } from './rename.ts';
@@ -59,28 +60,31 @@ export const mayBeConverted = ({ [mark]: record, participantes }: Item): boolean
     participantes.L.some((entry) => 'M' in entry && mark in entry.M)
   );
 
+/** Returns a standard order with its parties' ids converted; the order itself if none changes. */
+export const withPartyIds = (order: Item, convert: Record<keyof IdKinds, Convert>): Item => {
+  const { cliente_requisitante_id: requester, cliente_participante_id: participants } = partiesOf(order);
+
+  const S = requester === null ? null : convert.requester(requester);
+  const named =
+    S === null || S === requester ? order : withConverted(order, 'cliente_requisitante_id', { S });
+
+  return named.participantes && participants?.some((id) => convert.participant(id) !== id)
+    ? withParticipants(named, named.participantes, convert.participant)
+    : named;
+};
+
 /** Returns a standard order with each CPF and CNPJ of its parties in one form; the order itself if they have it. */
 export const withDocuments = (order: Item, kinds: IdKinds): Item => {
   const converter =
-    (kind: IdKinds['requester']): Convert =>
+    (kind: IdKind): Convert =>
     (id) =>
       archivedId(id, kind, () => canonicalItem(storedItem(order)).includes(`{"N":"${id}"}`));
-  const [ofRequester, ofParticipant] = [converter(kinds.requester), converter(kinds.participant)];
 
-  const { cliente_requisitante_id: requester, cliente_participante_id: participants } = partiesOf(order);
-  const newRequester = requester === null ? null : ofRequester(requester);
-  const changesParticipant = participants?.some((id) => ofParticipant(id) !== id);
-  if ((newRequester === requester && !changesParticipant) || !mayBeConverted(order)) {
-    return order;
-  }
-
-  const named =
-    newRequester === null || newRequester === requester
-      ? order
-      : withConverted(order, 'cliente_requisitante_id', { S: newRequester });
-  return changesParticipant && named.participantes
-    ? withParticipants(named, named.participantes, ofParticipant)
-    : named;
+  const converted = withPartyIds(order, {
+    requester: converter(kinds.requester),
+    participant: converter(kinds.participant),
+  });
+  return converted === order || mayBeConverted(order) ? converted : order;
 };
 
 /** Enough orders to tell documents from codes. */

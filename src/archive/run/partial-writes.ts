@@ -2,6 +2,7 @@ import type { Lake } from '../../lake/lake.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { instantOf } from '../items/instant.ts';
 import { type Item, itemHash, textOf } from '../items/item.ts';
+import { bareId } from '../items/party-ids.ts';
 import { deskSource } from '../journal/batches.ts';
 import { sourceOf } from '../journal/runs.ts';
 import { versionsOfOrders } from '../journal/versions.ts';
@@ -22,9 +23,8 @@ const isSameOrder = (write: Item, archived: Item, isOwnTable: boolean): boolean 
   }
 
   const requester = textOf(write.cliente_requisitante_id);
-  const digitsOf = (id = ''): string => id.replace(/^[0.]+|[./?-]/g, '');
   const isOtherRequester =
-    requester !== undefined && digitsOf(requester) !== digitsOf(textOf(archived.cliente_requisitante_id));
+    requester !== undefined && bareId(requester) !== bareId(textOf(archived.cliente_requisitante_id) ?? '');
   return isOwnTable && !(created !== undefined && isOtherRequester);
 };
 
