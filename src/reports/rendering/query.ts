@@ -12,7 +12,7 @@ import type { OrderConditions } from './conditions.ts';
 import { preparedJson, registerExactJson, unmarkedJson, unmarkedText } from './exact-json.ts';
 import { type FlatColumn, flatColumns, flatSql } from './flatten.ts';
 import { orderSchema } from './order-schema.ts';
-import { paddedSql, registerShortCpfs, withoutShortCpfsSql } from './short-ids.ts';
+import { hasShortIdSql, paddedSql, registerShortCpfs, withoutShortCpfsSql } from './short-ids.ts';
 
 type RowsInput = {
   readonly kind: ReportKind;
@@ -46,21 +46,23 @@ export const makeRows = async (connection: DuckDBConnection, input: RowsInput) =
     );
   };
   await read(named);
-  const { chosen, expectedRows } = await chooseOrders(connection, {
+  const masked = !viewer.unmasked;
+  const mayShowIds = masked && showsIds(kind, named);
+  const { chosen, expectedRows, hasShortIds } = await chooseOrders(connection, {
+    hasShortId: mayShowIds ? hasShortIdSql(idKinds, { inJson: named.some(isJson) }) : 'false',
     rowsWhere: rowsWhere(kind, each),
     wanted: wantedSql(conditions.status, request),
     addVersions: () => read(neededFields(kind, request)),
   });
 
-  const masked = !viewer.unmasked;
   // The prefix that marks numbers turned into strings is made of letters, so that masking cannot mistake part
   // of it for a number.
   const marker = `${[...randomBytes(20)].map((byte) => String.fromCharCode(97 + (byte % 26))).join('')}:`;
   registerExactJson(connection, { masked, marker });
-  registerShortCpfs(connection);
+  if (hasShortIds) registerShortCpfs(connection);
 
   const prepared = named.map((name) => (isJson(name) ? `${preparedJson(name, masked)} AS ${name}` : name));
-  const withoutShortCpfs = masked
+  const withoutShortCpfs = hasShortIds
     ? named.filter(isJson).map((name) => `${withoutShortCpfsSql(name, idKinds)} AS ${name}`)
     : [];
   const parts = `(SELECT *${each ? `, unnest(${each.list}) AS e` : ''} FROM (SELECT ${prepared.join(', ')} FROM ${replaced(chosen, withoutShortCpfs)}) o) o`;
@@ -68,7 +70,7 @@ export const makeRows = async (connection: DuckDBConnection, input: RowsInput) =
   const keys = kind.isTotals ? columns.flatMap(({ from }, at) => (from.isKey ? [at + 1] : [])) : [];
   const values = `SELECT ${columns.map(({ column, sql }) => `${sql} AS ${quoteName(column.name)}`).join(', ')} FROM ${parts}${keys.length > 0 ? ` GROUP BY ${keys.join(', ')}` : ''}`;
   const padded = columns.flatMap(({ column, from }) => {
-    const sql = masked && paddedSql(quoteName(column.name), from, idKinds);
+    const sql = hasShortIds && paddedSql(quoteName(column.name), from, idKinds);
     return sql ? [`${sql} AS ${quoteName(column.name)}`] : [];
   });
 
@@ -101,6 +103,9 @@ const wantedSql = (status: string | undefined, { parameters }: ReportRequest): s
     listFilterSql(parameters) ?? 'true',
   ].join(' AND ');
 
+const showsIds = ({ columns }: ReportKind, fields: readonly string[]): boolean =>
+  columns.some(({ ids }) => ids) || fields.some(isJson);
+
 const eachOf = (kind: ReportKind, { parameters }: ReportRequest): Each | undefined =>
   kind.each?.({ participantId: parameters.participantId });
 
@@ -116,8 +121,8 @@ const namedFields = (
   const fields = [...orderSchema.fields.map(({ name }) => name), ...Object.keys(derivedFields)];
   const named = fields.filter((name) => always.includes(name) || new RegExp(`\\bo\\.${name}\\b`).test(sql));
 
-  // JSON is masked by the ids of the order's parties.
-  const parties = named.some(isJson) ? ['cliente_requisitante_id', 'cliente_participante_id'] : [];
+  // The ids of the order's parties decide what else is masked.
+  const parties = showsIds(kind, named) ? ['cliente_requisitante_id', 'cliente_participante_id'] : [];
   return [...new Set([...named, ...parties])];
 };
 
@@ -161,26 +166,34 @@ const chooseOrders = async (
   {
     rowsWhere,
     wanted,
+    hasShortId,
     addVersions,
   }: {
     rowsWhere: (condition: string) => string;
     wanted: string;
+    hasShortId: string;
     addVersions: () => Promise<void>;
   },
-): Promise<{ chosen: string; expectedRows: number }> => {
+): Promise<{ chosen: string; expectedRows: number; hasShortIds: boolean }> => {
   const [counted] = await allRows(
     connection,
-    `SELECT count(*) AS versions, count(DISTINCT hash(ordem_id)) AS orders, ${rowsWhere(wanted)} AS rows FROM orders o`,
+    `SELECT count(*) AS versions, count(DISTINCT hash(ordem_id)) AS orders, ${rowsWhere(wanted)} AS rows,
+       bool_or(${hasShortId}) AS has_short_ids FROM orders o`,
   );
+  const hasShortIds = counted?.has_short_ids === true;
   if (counted?.versions === counted?.orders)
-    return { chosen: `(SELECT * FROM orders o WHERE ${wanted})`, expectedRows: Number(counted?.rows) };
+    return {
+      chosen: `(SELECT * FROM orders o WHERE ${wanted})`,
+      expectedRows: Number(counted?.rows),
+      hasShortIds,
+    };
   await addVersions();
   await connection.run(
     'CREATE TEMP TABLE repeated AS SELECT ordem_id FROM orders GROUP BY ordem_id HAVING count(*) > 1',
   );
   const chosen = `(SELECT * FROM (${latestVersions}) o WHERE ${wanted})`;
   const [again] = await allRows(connection, `SELECT ${rowsWhere('true')} AS rows FROM ${chosen} o`);
-  return { chosen, expectedRows: Number(again?.rows) };
+  return { chosen, expectedRows: Number(again?.rows), hasShortIds };
 };
 
 /** A row from the desk's database has no hash, and gives way to the bank's order with its id. */

@@ -45,16 +45,22 @@ export const registerShortCpfs = (connection: DuckDBConnection): void => {
   );
 };
 
-/** Returns SQL for a JSON column of an order, with the short CPFs of its parties masked. */
-export const withoutShortCpfsSql = (column: string, kinds: IdKinds): string => {
+/** SQL for an order's ids that are not known to be customer codes, separated by spaces. */
+const idsSql = (kinds: IdKinds): string => {
   const columns = [
     ...(kinds.requester === 'codes' ? [] : ['cliente_requisitante_id']),
     ...(kinds.participant === 'codes' ? [] : [`array_to_string(cliente_participante_id, ' ')`]),
   ];
-  if (columns.length === 0) {
-    return column;
-  }
-
-  const ids = `concat_ws(' ', ${columns.join(', ')})`;
-  return `CASE WHEN regexp_matches(${ids}, '(^| )(${shortCpfPattern})( |$)') THEN ${functionName}(${column}, ${ids}) ELSE ${column} END`;
+  return columns.length === 0 ? `''` : `concat_ws(' ', ${columns.join(', ')})`;
 };
+
+/**
+ * SQL condition that an order has an id which these masks concern. In JSON, that includes a whole CPF that begins with
+ * a zero. Most reports have no such order, and skip the masks.
+ */
+export const hasShortIdSql = (kinds: IdKinds, { inJson }: { inJson: boolean }): string =>
+  `regexp_matches(${idsSql(kinds)}, '(^| )(${inJson ? `${shortCpfPattern}|` : ''}${shortId})( |$)')`;
+
+/** Returns SQL for a JSON column of an order, with the short CPFs of its parties masked. */
+export const withoutShortCpfsSql = (column: string, kinds: IdKinds): string =>
+  `CASE WHEN ${hasShortIdSql(kinds, { inJson: true })} THEN ${functionName}(${column}, ${idsSql(kinds)}) ELSE ${column} END`;

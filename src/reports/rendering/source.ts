@@ -103,7 +103,9 @@ export const openOrderSource = async (deps: SourceDeps, input: SourceInput): Pro
     const versions = input.withOutdated
       ? [archived, current]
       : await withoutOutdated(deps, { table, archived, current, selections, signal });
-    return { ...archive, relation: `(${bankOrdersSql(versions, fields)})` };
+    // The update time is costly to plan, and matters only while outdated versions are among the rows.
+    const derived = input.withOutdated ? fields : fields.filter((name) => name !== 'atualizada_em');
+    return { ...archive, relation: `(${bankOrdersSql(versions, derived)})` };
   };
   // Only staff who search for a client get the orders that may be somebody else's.
   const ofArchive = await archiveKinds(lake, table);
