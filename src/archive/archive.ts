@@ -14,7 +14,7 @@ export { KeyMismatchError } from './dynamodb/orders-table.ts';
 export { parseAge } from './eligibility.ts';
 export { isClient } from './erasure/client-id.ts';
 export { copyPurger } from './erasure/copies.ts';
-export { hasRemainingData, otherCopiesText } from './erasure/outcome.ts';
+export { ambiguousText, hasRemainingData, otherCopiesText } from './erasure/outcome.ts';
 export { changeArea } from './erasure/retention.ts';
 export {
   type IdKind,

@@ -1,5 +1,6 @@
 // @module-tag slow
 // A table that stores documents as numbers, and what a corrected mapping does to its archived orders.
+
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { readSheet } from 'read-excel-file/node';
@@ -10,7 +11,9 @@ import {
   javaMapping,
   openJavaOrders,
 } from '../../test/archive/java-orders.ts';
+import { runCommand } from '../../test/services/builders/command-line.ts';
 import { hasPoppler, pagesOf } from '../../test/services/builders/presented.ts';
+import { register as privacyCommands } from '../privacy/cli.ts';
 import { archivedOrder } from './journal/versions.ts';
 
 let site: JavaOrders;
@@ -107,6 +110,12 @@ describe('documents as numbers', () => {
     expect(await stored()).not.toMatch(/1234567113|Ana Lima/);
 
     expect(await erase(twinCpf)).toContain('to do: the id in 2 has no leading zeros');
+    expect(
+      await runCommand(privacyCommands, ['erase', twinCpf, '--reference', 'LGPD-2'], site),
+    ).toMatchObject({
+      stdout: expect.stringMatching(/^to do:\n {2}archive: the id in 2 has no leading zeros/m),
+      exitCode: 1,
+    });
     expect(await stored()).toContain(`${twinCpf}?`);
 
     await archive(twin(twinCpf));

@@ -1,5 +1,6 @@
 /** Sorts an erasure's result into what was erased, what is kept, and what somebody must still do. */
 
+import { ambiguousText } from '../archive/archive.ts';
 import type { LakeRemainder } from '../lake/lake.ts';
 import { counted } from '../shared/wording/counted.ts';
 import { derivedText, isLeftToDo, lakeReason, unsettledTables } from './leftovers.ts';
@@ -52,7 +53,7 @@ function* inDesk(erasure: Erasure): Generator<Entry> {
 function* inArchive(erasure: Erasure): Generator<Entry> {
   if (erasure.archive === null) return;
 
-  const { found, erased, anonymised, retained, retainedMentions, refs } = erasure.archive;
+  const { found, erased, anonymised, retained, retainedMentions, refs, ambiguous } = erasure.archive;
   const going = found.filter(({ orderId }) => !retained.some((kept) => kept.orderId === orderId));
   if (erasure.dryRun && going.length > 0) {
     yield ['erased', 'archive', `${counted(going.length, 'order')} to erase or anonymise`];
@@ -65,8 +66,10 @@ function* inArchive(erasure: Erasure): Generator<Entry> {
     yield ['kept', `archived order ${orderId} (${areaId})`, reason];
   }
 
+  if (ambiguous.length > 0) yield ['toDo', 'archive', ambiguousText(ambiguous)];
+
   for (const { place, id, ground } of keptRecords(erasure, [])) {
-    if (place !== 'archive' || ground !== 'pending' || id === null) continue;
+    if (place !== 'archive' || ground !== 'pending' || id === null || ambiguous.includes(id)) continue;
 
     yield refs.includes(id)
       ? ['toDo', 'archive', `the branch or tag ${id} keeps older snapshots; drop it and erase again`]

@@ -1,4 +1,10 @@
-import { hasUnreadTable, isClient, openCurrentOrders, type SkippedItem } from '../archive/archive.ts';
+import {
+  hasUnreadTable,
+  isClient,
+  openCurrentOrders,
+  type SkippedItem,
+  spellingsOf,
+} from '../archive/archive.ts';
 import type { Config } from '../platform/config.ts';
 import type { Db } from '../platform/postgres/pool.ts';
 import { messageOf } from '../shared/errors.ts';
@@ -28,7 +34,7 @@ type Search = {
 
 type Found = {
   readonly orderIds: string[];
-  /** The keys of the incomplete items that name no requester, and so may be the person's. */
+  /** The keys of the incomplete items that name no requester, or an id that fits a CNPJ too, and so may be the person's. */
   readonly doubtfulKeys: string[];
 };
 
@@ -38,13 +44,15 @@ const findOrders = async (config: Config, { clientIds, copies, signal }: Search)
   const orderIds = new Set<string>();
   const doubtfulKeys = new Set<string>();
 
+  const ambiguousIds = clientIds.flatMap((id) => spellingsOf(id, 'documents').ambiguous);
+
   const inspect = (
     item: Pick<SkippedItem, 'ordem_id' | 'cliente_requisitante_id' | 'cliente_participante_id'>,
   ): void => {
     const parties = [item.cliente_requisitante_id ?? undefined, ...(item.cliente_participante_id ?? [])];
     if (parties.some((party) => clientIds.some((id) => isClient(party, id)))) {
       orderIds.add(item.ordem_id ?? '');
-    } else if (item.cliente_requisitante_id === null) {
+    } else if (item.cliente_requisitante_id === null || ambiguousIds.some((id) => parties.includes(id))) {
       doubtfulKeys.add(item.ordem_id ?? '');
     }
   };

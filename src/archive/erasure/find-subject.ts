@@ -1,6 +1,7 @@
 import { planFiles, type RewriteDeps, type Table } from '../../lake/lake.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { type Hold, holdsOn, readHolds } from '../../platform/privacy/holds.ts';
+import { readDocument } from '../../shared/written/document.ts';
 import { instantOf } from '../items/instant.ts';
 import { type Item, textOf } from '../items/item.ts';
 import { bareId, possibleDocuments } from '../items/party-ids.ts';
@@ -193,7 +194,10 @@ export const findSubject = async (
     holds.set(row.ordem_id, [...new Set([...(holds.get(row.ordem_id) ?? own), ...holdsOnRow(inForce, row)])]);
   };
   const orders: FoundOrder[] = [];
-  const subjectIds = await openSubjectIds(lake, table, 'clientId' in subject ? subject.clientId : undefined);
+  // A person who has a customer code may still take part in orders by their CPF.
+  const clientId = 'clientId' in subject ? subject.clientId : undefined;
+  const cpf = known.find(({ kind }) => kind === 'cpf')?.value;
+  const subjectIds = await openSubjectIds(lake, table, readDocument(clientId ?? '') ?? cpf ?? clientId);
   const identifiers: Identifier[] = [...known, ...subjectIds.identifiers];
   const names = new Set<string>();
   const anonymised: string[] = [];
@@ -233,10 +237,10 @@ export const findSubject = async (
   const isSearched = finder.count > 0 || ('clientId' in subject && replaced.size > 0);
   for (const file of isSearched ? all : []) {
     for await (const rows of rowsOfFile(lake.store, file)) {
-      for (const row of rows) {
+      for (const row of rows.map(subjectIds.read)) {
         const wasCleaned = replaced.has(row.ordem_id);
-        if (!(wasCleaned || finder.mayMention(row))) continue;
-        if (subjectIds.isAmbiguous(row) || roleOf(subjectIds.read(row), subject)) continue;
+        if (!(wasCleaned || finder.mayMention(row)) || subjectIds.isAmbiguous(row) || roleOf(row, subject))
+          continue;
         const item = itemOf(row);
         noteHolds(row);
         const mentions = finder.find(item);

@@ -75,6 +75,7 @@ const archiveRecords = ({ archive }: ErasureResult): KeptRecord[] => {
   return [
     ...retained.map((order) => keptByLaw('archive', order.orderId, order)),
     ...unchanged.map(({ orderId }) => pendingRecord('archive', orderId)),
+    ...archive.ambiguous.map((orderId) => pendingRecord('archive', orderId)),
     ...archive.refs.map((name) => pendingRecord('archive', name)),
     ...archive.copies.map(({ orderId, kept }) =>
       kept ? keptByLaw('dynamodb', orderId, kept) : pendingRecord('dynamodb', orderId),
