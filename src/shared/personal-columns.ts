@@ -70,11 +70,15 @@ const cpfsInside = (text: string): string[] =>
     isCpf(digitsOf(found)),
   );
 
-/** Whether texts or documents have CPFs inside: one with its punctuation or its label, or bare ones in most of them. */
-export const mentionsCpfs = (sample: readonly string[]): boolean => {
+/**
+ * Whether texts or documents have CPFs inside: one with its punctuation or its label, or bare ones in most of them.
+ * @param beside the values of the table's columns of CPFs, which count wherever they are
+ */
+export const mentionsCpfs = (sample: readonly string[], beside: readonly string[] = []): boolean => {
+  const known = new Set(beside.map(digitsOf));
   const mentioning = sample.filter((text) => !cpfLike.test(text.trim()) && cpfsInside(text).length > 0);
   const isStated = (text: string): boolean =>
-    /cpf/i.test(text) || cpfsInside(text).some((cpf) => punctuated.test(cpf));
+    /cpf/i.test(text) || cpfsInside(text).some((cpf) => punctuated.test(cpf) || known.has(cpf));
 
   const distinct = new Set(mentioning.flatMap(cpfsInside));
   return mentioning.some(isStated) || (distinct.size >= 3 && 2 * mentioning.length > sample.length);

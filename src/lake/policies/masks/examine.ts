@@ -100,12 +100,15 @@ const judge = (
     if (evidence === 'numbers') numbers.add(name);
   }
 
+  const cpfs = [...cpfLike].flatMap(([name, values]) =>
+    found[name.toLowerCase()]?.kind === 'cpf' ? values : [],
+  );
   const hasCpfs = Object.values(found).some(({ kind }) => kind === 'cpf');
   for (const column of columns) {
     const sample = texts.get(column.name) ?? [];
     const beside = hasCpfs && kindBesideCpfs({ name: column.name, isText: !isWholeNumber(column) }, sample);
     if (beside) note(column, beside);
-    else if (mentionsCpfs(sample)) note(column, 'text');
+    else if (mentionsCpfs(sample, cpfs)) note(column, 'text');
   }
 
   const examined = new Set([...(masks.examined ?? []), ...columns.map(({ name }) => name.toLowerCase())]);
