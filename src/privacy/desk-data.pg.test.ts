@@ -195,7 +195,7 @@ it("erasure reports, but does not remove, a person's CPF in an alert silence's m
     INSERT INTO consorcio.consorciado VALUES (1, '${cpf}'), (2, '${osvaldo}')`);
   const answer = await desk.erase(cpf);
   expect([answer.exitCode, listed(answer)]).toEqual([
-    1,
+    0,
     ['database alert_silences.match', 'database consorcio.consorciado.documento'],
   ]);
   expect(await desk.placesWith([cpf, dotted(cpf)])).toEqual(listed(answer));

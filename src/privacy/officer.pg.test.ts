@@ -509,7 +509,9 @@ describe("the officer's documents", () => {
 
   it('a load that brings her back names the erasure, and other loads do not', async () => {
     const noticesOf = async (cpf: string): Promise<string> =>
-      (await desk.loadCsv('credito.socios', `cpf,limite\n${dotted(cpf)},1\n`)).notices.join('\n');
+      (await desk.loadCsv('credito.socios', `cpf,limite,socio\n${dotted(cpf)},1,${him.cpf}\n`)).notices.join(
+        '\n',
+      );
 
     await lastro('erase', cpfNumber(992), '--reference', 'LGPD-122');
     expect(await noticesOf(cpfNumber(992))).toContain('who were erased (LGPD-122)');

@@ -13,7 +13,16 @@ export const erasureTests = (): void => {
     const load = async (...lines: string[]): Promise<void> => {
       const file = join(desk.home, 'clientes.csv');
       await writeFile(file, ['contrato,cpf', ...lines].join('\n'));
-      await lastro('load', file, '--table', 'credito.clientes', '--personal', 'cpf:delete');
+      await lastro(
+        'load',
+        file,
+        '--table',
+        'credito.clientes',
+        '--key',
+        'contrato',
+        '--personal',
+        'cpf:delete',
+      );
     };
     await load('1,82640193740');
     await lastro('erase', '82640193740', '--reference', 'LGPD-205');

@@ -56,7 +56,7 @@ it("`load --replace` and `table drop` name the hold, and keep her rows and nobod
   );
   await hold(her);
 
-  const { notices } = await load('a.parcelas', [`${her},y`], '--replace');
+  const { notices } = await load('a.parcelas', [`${her},y`], '--replace', '--force');
   expect(notices).toContainEqual(expect.stringMatching(/hold hld_\w+ keeps 2 removed rows in guarda_legal/));
   expect(await desk.erase(him)).toMatchObject({ exitCode: 0 });
   expect(await desk.lastro('table', 'drop', 'a.parcelas', '--yes')).toMatch(/hld_\w+ keeps 1 removed row/);
