@@ -80,9 +80,9 @@ export const openJavaOrders = async () => {
     );
   await map();
 
-  const [archived, withLive] = ['none', 'dynamodb'].map((source) =>
+  const [archived, withLive] = ['off', 'dynamodb'].map((source) =>
     openReportMaker({
-      config: source === 'none' ? config : parseConfig({ ...env, REPORT_CURRENT_ORDERS: source }),
+      config: parseConfig({ ...env, REPORT_CURRENT_ORDERS: source }),
       db: pool,
       store: opened.lake.store,
     }),

@@ -185,7 +185,7 @@ describe('erasing from a loaded table', () => {
     const good = [1, 2, 3, 4].map((id) => `${id},${other},${other},2020-01-01`);
     await loadLines(['id,cpf,avalista,fim', ...good], { table: 't.a', personal });
     const bad = [`x,${other},${cpf},2020-01-01`, `y,${cpf},,2999-01-01`, `z,${cpf},${other},2020-01-01`];
-    await loadLines(['id,cpf,avalista,fim', ...good, ...bad], { table: 't.a' });
+    await loadLines(['id,cpf,avalista,fim', ...good, ...bad], { table: 't.a', maxQuarantined: 3 });
     const { remaining } = await erase(cpf);
     expect(await pipelines.rows('t.a_quarantine', 'cells[3] AS id')).toEqual([{ id: 'x' }, { id: 'y' }]);
     const grounds = remaining.flatMap(({ table, ground }) => (table === 't.a_quarantine' ? [ground] : []));
