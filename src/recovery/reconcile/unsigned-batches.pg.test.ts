@@ -1,4 +1,7 @@
 // @module-tag slow
+
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { archivedRows, order } from '../../../test/archive/test-archive.ts';
 import { type Installation, maintain, openInstallation } from '../../../test/recovery/installation.ts';
@@ -93,4 +96,28 @@ describe('an archive batch whose signed root is lost', () => {
     expect(await archivedIds()).toEqual(['a1']);
     expect(outcome).toMatchObject({ exitCode: 1, stdout: expect.stringContaining('has no signed root') });
   });
+});
+
+it('a restored database finds the orders that a corrected mapping has moved since', async () => {
+  const required = ['cliente_requisitante_id', 'data_criacao', 'data_atualizacao', 'status_ordem'];
+  const attributes = { ...Object.fromEntries(required.map((name) => [name, name])), area_id: '=CRD09' };
+  const beforeArchiving = await snapshots.take();
+  await site.dynamo.load([order('a1')]);
+  await site.lastro('archive', 'run');
+  const beforeMoving = await snapshots.take();
+
+  const mapping = join(site.env.LASTRO_HOME ?? '', 'mapping.json');
+  await writeFile(mapping, JSON.stringify({ key: { name: 'ordem_id', type: 'S' }, attributes }));
+  site.env.LASTRO_ORDERS_MAPPING = mapping;
+  await site.lastro('archive', 'run');
+
+  for (const restore of [beforeMoving, beforeArchiving]) {
+    await restore();
+    expect(await site.lastro(...reconciliation)).toMatchObject({
+      reconciliation: { archive: { deletedOrders: 0 } },
+    });
+    expect(await site.lastro('archive', 'restore', '--area', 'CRD09', '--dry-run')).toEqual({
+      'would be restored': 1,
+    });
+  }
 });
