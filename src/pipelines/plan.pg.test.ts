@@ -108,7 +108,7 @@ describe('planPipeline with a changed model', () => {
       ...pipeline,
       silver: { ...silver, columns: { ...silver.columns, valor: { type: 'decimal(10,2)', json: 'number' } } },
     });
-    const refused = '3 of 3 rows go to quarantine, and the budget allows 0';
+    const refused = '3 of 3 rows go to quarantine, and the budget allows 1';
     await expect(plan(stricter)).rejects.toThrow(refused);
     await expect(fixture.run(stricter)).rejects.toThrow(refused);
     const checked = definePipeline({

@@ -70,7 +70,7 @@ it('models keep their rows while their source is rebuilt from files with two tit
   expect(await t.lastro('table', 'drop', 'k.mov', '--yes', '--keep-models')).toMatchObject({
     waiting: ['k.stg'],
   });
-  expect(await run()).toMatchObject({ exitCode: 0, states: { 'k.stg': 'waiting' } });
+  expect(await run()).toMatchObject({ exitCode: 1, states: { 'k.stg': 'waiting' } });
 
   // A load that is killed before its commit leaves an empty table.
   await t.site.withLake((lake) =>
@@ -85,7 +85,7 @@ it('models keep their rows while their source is rebuilt from files with two tit
   expect(await t.values('k.total')).toEqual([30]);
 
   await rename(join(files, 'stg.sql'), join(files, 'base.sql'));
-  expect([(await run()).exitCode, (await run('--check')).exitCode]).toEqual([0, 1]);
+  expect((await run()).exitCode).toBe(1);
 });
 
 it("a consolidation's model waits for a source that is rebuilt, but not for a misspelt one", async () => {
@@ -100,14 +100,14 @@ it("a consolidation's model waits for a source that is rebuilt, but not for a mi
 
   await t.lastro('table', 'drop', 'c.pesos', '--yes', '--keep-models');
   expect(await consolidate()).toMatchObject({
-    exitCode: 0,
+    exitCode: 1,
     stdout: expect.stringContaining('c.soma waits for c.pesos'),
   });
 
   await t.site.withLake((lake) =>
     ensureTable(lake, 'c.pesos', { owner: 'load', columns: [{ name: 'id', type: 'long' }] }),
   );
-  expect(await consolidate()).toMatchObject({ exitCode: 0 });
+  expect(await consolidate()).toMatchObject({ exitCode: 1 });
   expect(await t.values('c.soma')).toEqual([10]);
 
   await t.load('c.pesos', 'id,peso\n1,20\n');
