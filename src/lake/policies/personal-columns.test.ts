@@ -20,7 +20,7 @@ const policiesWith = async (entry: string, personal: Record<string, string>): Pr
   const folder = await mkdtemp(join(tmpdir(), 'lastro-policies-'));
   try {
     const file = join(folder, 'policies.json');
-    const entries = { '*': { about: '' }, [entry]: { about: '', personal } };
+    const entries = { '*': { about: '' }, [entry]: { about: '', readers: 'lake', personal } };
     await writeFile(file, JSON.stringify({ purposes: {}, tables: entries }));
     return await readPolicies(file);
   } finally {
