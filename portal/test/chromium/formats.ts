@@ -93,6 +93,16 @@ export const formatTests = (): void => {
         if (text !== null) expectShown(text, 'day', 'time', 'company', 'area', 'verdict');
         continue;
       }
+      if (format === 'xlsx') {
+        const [line] = await readReport(path, format, [
+          { name: 'Criada em', type: 'timestamp' },
+          { name: 'Empresa', type: 'text' },
+          { name: 'Situação', type: 'text' },
+        ]);
+        expect(line?.['Criada em']).toBe(String(Date.parse(created)));
+        expectShown(`${line?.Empresa} ${line?.Situação}`, 'company', 'verdict');
+        continue;
+      }
       const [order] = await readReport(path, format, columns);
       expect([format, order?.data_criacao]).toEqual([format, String(Date.parse(created))]);
       expect(order).toMatchObject({ area_id: 'CRD01', status_ordem: 'concluido' });
