@@ -109,7 +109,7 @@ it("a pipeline's rollback names the SQL files that are now stale", async () => {
   expect(stdout).toContain('Now stale: gold.painel. To refresh them, run `lastro transform run`.');
 });
 
-it("a consolidation's rollback names its stale domains and their readers", async () => {
+it("a consolidation's rollback refreshes its domains, and names their stale readers", async () => {
   await project.lastro('transform', 'run');
 
   const { stdout } = await project.lastro(
@@ -119,7 +119,7 @@ it("a consolidation's rollback names its stale domains and their readers", async
     '--json',
   );
 
-  expect(JSON.parse(stdout).stale).toEqual(['loja.estornos', 'gold.painel']);
+  expect(JSON.parse(stdout).stale).toEqual(['gold.painel']);
 });
 
 it('a declared consolidation supplies the options that the command leaves out', async () => {
