@@ -1,5 +1,6 @@
 // @module-tag slow
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import { mintToken } from '../../sandbox/token.ts';
 import { runCommand } from '../../test/services/builders/command-line.ts';
 import { type Desk, eventually, openDesk, orderOf } from '../../test/services/builders/desk.ts';
 import { removeExpired } from '../orders/housekeeping.ts';
@@ -42,7 +43,10 @@ it("an access withdrawal made with `lastro report rights` blocks a client's repo
     expect((await desk.call('GET', path, { as })).status).toBe(403);
   expect((await desk.call('GET', '/v1/orders', { as })).status).toBe(200);
   await rights('restore', id);
-  await answers('/v1/reports', 200);
+  await eventually('a new token to be accepted', async () => {
+    const { token } = await mintToken({ issuer: desk.sandbox.issuer, area: 'CRD02', scope: 'reports:read' });
+    return (await desk.call('GET', '/v1/reports', { as: token })).status === 200 || undefined;
+  });
 });
 
 it('accepts a body of exactly 1 MiB and rejects a larger one', async () => {

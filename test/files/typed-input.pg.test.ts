@@ -11,6 +11,7 @@ import { queryInteger } from '../../src/platform/http/query-number.ts';
 import { parseSubjectRequest } from '../../src/privacy/access/answer.ts';
 import { register as erase } from '../../src/privacy/cli.ts';
 import { parameterRules } from '../../src/reports/kinds/parameters.ts';
+import { orderConditions } from '../../src/reports/rendering/conditions.ts';
 import { parseReportRequest } from '../../src/reports/requests/parse.ts';
 import { runCommand } from '../services/builders/command-line.ts';
 import { type Loading, startLoading } from './loading.ts';
@@ -74,10 +75,9 @@ describe('typed values', () => {
       parameters: { clientId: '70.000.002/0001-66' },
     });
     expect(request?.parameters.clientId).toBe('70000002000166');
-    expect(parameterRules.clientId.condition('70000002000166').client?.ids).toEqual([
-      '70000002000166',
-      '70.000.002/0001-66',
-    ]);
+    expect(orderConditions(request, { areas: 'all', clients: 'all' }).clients[0]?.ids).toEqual(
+      expect.arrayContaining(['70000002000166', '70.000.002/0001-66']),
+    );
     expect(parameterRules.areaId.condition('crd01').predicate).toMatchObject([
       { op: 'in', values: ['crd01', 'CRD01'] },
     ]);

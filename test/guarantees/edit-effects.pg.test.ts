@@ -29,6 +29,9 @@ const goldFields: Record<keyof Gold, Partial<Gold>> = {
   dialect: { dialect: 'duckdb' },
 };
 
+/** A table keeps a mask that its definition only stops mentioning. */
+const lifted = { personal: { dia: { shown: 'clear' } } };
+
 const alert = '-- alert: any sale\nSELECT uf FROM result';
 
 /** Each file has this text at first, and then only the key `id` and the query. */
@@ -68,7 +71,7 @@ const filesAt = (version: 'first' | 'edited'): Files => {
     name: `${field}_field`,
     key: ['id'],
     sql: query,
-    ...(version === 'first' && first),
+    ...(version === 'first' ? first : field === 'personal' && lifted),
   }));
   const pipeline = `export default ({ definePipeline }) => definePipeline({
     name: 'vendas', about: 'Sales', windows: { full: true, every: 'day' }, personal: { uf: 'masked' },
