@@ -249,7 +249,7 @@ it('gives the latest version of each archived order with its amount, and keeps t
     archivedOrdersTable,
     `(SELECT *, '${ownCpf}' AS cliente_requisitante_id, now() AS data_criacao, 'concluida' AS status_ordem,
         ['x'] AS cliente_participante_id,
-        ordem_id || versao AS hash_versao, now() AS arquivado_em, ${empty.map((name) => `NULL::VARCHAR AS ${name}`).join(', ')}
+        ordem_id || versao AS hash_versao, now() + to_hours(versao) AS arquivado_em, ${empty.map((name) => `NULL::VARCHAR AS ${name}`).join(', ')}
       FROM (VALUES ('a', 'CRD01', 1, '{"valor_centavos": 100}'), ('a', 'CRD01', 2, '{"_atributos": {"valor_centavos": "125050"}}'),
         ('b', 'CRD01', 1, '{"valor_centavos": 1.5}'), ('c', 'CRD02', 1, '{}')) t (ordem_id, area_id, versao, metadados_ordem))`,
   );
