@@ -12,7 +12,10 @@ let issuer: StandInIssuer;
 let desk: Desk;
 beforeAll(async () => {
   issuer = await startIssuer();
-  desk = await openDesk({ env: { OIDC_ISSUER: issuer.url, OIDC_FILTERS_SCOPES: 'true' }, maker: smallReports() });
+  desk = await openDesk({
+    env: { OIDC_ISSUER: issuer.url, OIDC_FILTERS_SCOPES: 'true' },
+    maker: smallReports(),
+  });
 });
 afterAll(async () => {
   await desk.close();

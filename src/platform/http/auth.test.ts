@@ -52,7 +52,9 @@ const refusal = async (authorization: string | undefined, using = authenticate):
 
 describe('bearer token authentication', () => {
   it('extracts the client, subject, scopes and bank departments (areas) from a token', async () => {
-    const principal = await authenticate(`Bearer ${await sign({ ...claims, sub: 'maria', scopes_filtered: true })}`);
+    const principal = await authenticate(
+      `Bearer ${await sign({ ...claims, sub: 'maria', scopes_filtered: true })}`,
+    );
     expect(principal).toEqual({
       issuedAt: expect.any(Number),
       clientId: 'area-CRD01',

@@ -369,7 +369,14 @@ it.each<[object, JWTPayload]>([
 );
 
 it('accepts an access token into which the issuer copied the nonce claim of the sign-in', async () => {
-  const principal = await principalOf({ aud, azp: 'web', sub: uuid, scopes_filtered: true, nonce: 'n', scope: 'orders:read' });
+  const principal = await principalOf({
+    aud,
+    azp: 'web',
+    sub: uuid,
+    scopes_filtered: true,
+    nonce: 'n',
+    scope: 'orders:read',
+  });
   expect(hasScope(principal, 'orders:read')).toBe(true);
 });
 
