@@ -61,7 +61,10 @@ type Settings = Intersection<(typeof topics)[number]['settings']>;
 export const settings: Settings = Object.assign({}, ...topics.map((topic) => topic.settings));
 
 /** The parsed environment. `LASTRO_HOME` is the absolute path that `findHome` returns. */
-export type Config = { readonly [Name in keyof Settings]: z.output<Settings[Name]['schema']> };
+export type Config = { readonly [Name in keyof Settings]: z.output<Settings[Name]['schema']> } & {
+  /** Set if REPORT_CURRENT_ORDERS is `dynamodb` only because an orders table is configured. */
+  readonly readsOrdersByDefault?: true;
+};
 
 const schema = z.object(
   Object.fromEntries(Object.entries(settings).map(([name, setting]) => [name, setting.schema])),
@@ -95,9 +98,10 @@ export const parseConfig = (env: NodeJS.ProcessEnv): Config => {
   }
   const config = parsed.data as Config;
   const hasOrdersTable = 'LASTRO_ORDERS_TABLE' in given || 'LASTRO_ORDERS_MAPPING' in given;
+  const readsOrdersByDefault = hasOrdersTable && config.REPORT_CURRENT_ORDERS === undefined;
   return {
-    ...(hasOrdersTable && { REPORT_CURRENT_ORDERS: 'dynamodb' }),
     ...config,
+    ...(readsOrdersByDefault && { REPORT_CURRENT_ORDERS: 'dynamodb', readsOrdersByDefault }),
     LASTRO_HOME: findHome(env),
   };
 };

@@ -17,7 +17,10 @@ const lastReproduced = 8;
 export const lastOfSecondRelease = 21;
 
 /** Settings that 0.1.0 read from the environment and later releases store with their rows. */
-export type ConversionSettings = Pick<Config, 'LASTRO_ORDERS_TABLE' | 'REPORT_CURRENT_ORDERS'>;
+export type ConversionSettings = Pick<
+  Config,
+  'LASTRO_ORDERS_TABLE' | 'REPORT_CURRENT_ORDERS' | 'readsOrdersByDefault'
+>;
 
 /**
  * Converts a database of release 0.1.0 to the schema of 0.2.0 in one transaction. It changes nothing in the object
@@ -32,7 +35,9 @@ export const convertFirstRelease = (
   inSchemaTransaction(client, async () => {
     const run = async (name: string): Promise<void> =>
       runScript(client, name, await readFile(new URL(name, import.meta.url), 'utf8'));
-    const sources = settings.REPORT_CURRENT_ORDERS === 'dynamodb' ? ['operational', 'archive'] : ['archive'];
+    // The reports of 0.1.0 read DynamoDB only if the setting said so.
+    const hadRead = settings.REPORT_CURRENT_ORDERS === 'dynamodb' && !settings.readsOrdersByDefault;
+    const sources = hadRead ? ['operational', 'archive'] : ['archive'];
     await client.query(
       `SELECT set_config('lastro.orders_table', $1, true), set_config('lastro.report_sources', $2, true)`,
       [settings.LASTRO_ORDERS_TABLE, JSON.stringify(sources)],
