@@ -3,6 +3,7 @@ import type { Pool } from 'pg';
 import { z } from 'zod';
 import { openOnce } from '../platform/concurrency.ts';
 import type { Config } from '../platform/config.ts';
+import { createOnce } from '../platform/http/create-once.ts';
 import { operationsOf } from '../platform/http/operation.ts';
 import { Problem } from '../platform/http/problem.ts';
 import { principalOf, type Routes, whileConnected } from '../platform/http/server.ts';
@@ -145,10 +146,13 @@ const addAccessRoutes = (app: Parameters<Routes>[0], deps: Parameters<typeof req
       body: accessRequestSchema,
       response: { 201: accessSchema },
       operationId: 'requestDataAccess',
+      creates: true,
       summary: 'Request to see the personal columns of a table unmasked, for a purpose and a limited time',
     }),
     async (request, reply) =>
-      reply.code(201).send(await requestAccess(deps, callerOf(request), request.body)),
+      requestAccess(deps, callerOf(request), request.body, (insert) =>
+        createOnce(deps, { request, reply }, '/v1/data-access', insert),
+      ),
   );
   app.post(
     '/v1/data-access/:accessId/:decision',

@@ -1,9 +1,10 @@
+import type { Pool } from 'pg';
 import { z } from 'zod';
 import { requireEveryArea } from '../platform/http/auth.ts';
+import { createOnce } from '../platform/http/create-once.ts';
 import { operationsOf } from '../platform/http/operation.ts';
 import { principalOf, type Routes } from '../platform/http/server.ts';
 import { storableText } from '../platform/http/text-schema.ts';
-import type { Db } from '../platform/postgres/pool.ts';
 import { newId } from '../shared/ids.ts';
 import { maskText } from '../shared/mask.ts';
 
@@ -31,7 +32,7 @@ const example = { page: '/relatorios', about: null, helpful: false, text: 'Falta
 
 /** HTTP routes to submit and list user feedback on portal pages. */
 export const feedbackRoutes =
-  ({ db, clock }: { db: Db; clock: () => Date }): Routes =>
+  ({ db, clock }: { db: Pool; clock: () => Date }): Routes =>
   (app) => {
     app.post(
       '/v1/feedback',
@@ -43,18 +44,22 @@ export const feedbackRoutes =
             .meta({ title: 'FeedbackKept', examples: [{ id: 'fbk_01M81PDKKEBBWBKYMFH9KZJZRH' }] }),
         },
         operationId: 'giveFeedback',
+        creates: true,
         summary: 'Submit feedback on a page or a report',
       }),
       async (request, reply) => {
         const { page, about, helpful, text } = request.body;
-        const at = clock();
-        const id = newId('fbk', at);
-        await db.query(
-          `INSERT INTO opinioes (opiniao_id, quando, quem, pagina, assunto, ajudou, texto) VALUES ($1, $2, $3, $4, $5, $6, $7)`,
-          // Mask personal data, since feedback may mention people.
-          [id, at, principalOf(request).subject, page, about, helpful, maskText(text)],
-        );
-        return reply.code(201).send({ id });
+        const id = await createOnce({ db, clock }, { request, reply }, '/v1/feedback', async (tx) => {
+          const at = clock();
+          const created = newId('fbk', at);
+          await tx.query(
+            `INSERT INTO opinioes (opiniao_id, quando, quem, pagina, assunto, ajudou, texto) VALUES ($1, $2, $3, $4, $5, $6, $7)`,
+            // Mask personal data, since feedback may mention people.
+            [created, at, principalOf(request).subject, page, about, helpful, maskText(text)],
+          );
+          return created;
+        });
+        return { id };
       },
     );
     app.get(

@@ -6,7 +6,7 @@ import { readBySchema } from '../platform/http/violations.ts';
 import type { Db, Tx } from '../platform/postgres/pool.ts';
 import { withinYamlDepth } from '../platform/yaml-nesting.ts';
 import { messageOf } from '../shared/errors.ts';
-import { openDashboard, putDashboard } from './dashboards.ts';
+import { keepingFilterTypes, openDashboard, putDashboard } from './dashboards.ts';
 import {
   dashboardDefinitionSchema,
   idSchema,
@@ -93,12 +93,7 @@ export type Applied = {
 const outcomeOf = (before: unknown, after: unknown): Applied['outcome'] =>
   before === undefined ? 'created' : isDeepStrictEqual(before, after) ? 'unchanged' : 'changed';
 
-/**
- * Makes the stored dashboard and queries equal to a file, matching them by id. It deletes nothing, and leaves each
- * query's own sharing as it is.
- * @throws Problem as `putDashboard`
- */
-export const applyDashboard = async (tx: Tx, change: Change, file: DashboardFile): Promise<Applied[]> => {
+const storeFile = async (tx: Tx, change: Change, file: DashboardFile): Promise<Applied[]> => {
   const { id, sharedWith, queries, ...definition } = file;
   const applied: Applied[] = [];
 
@@ -119,6 +114,19 @@ export const applyDashboard = async (tx: Tx, change: Change, file: DashboardFile
   const outcome = outcomeOf(before && [before.definition, before.sharedWith], [definition, sharedWith]);
   return [...applied, { kind: 'dashboard', id, outcome }];
 };
+
+/**
+ * Makes the stored dashboard and queries equal to a file, matching them by id. It deletes nothing, and leaves each
+ * query's own sharing as it is.
+ * @throws Problem as `putDashboard` and `keepingFilterTypes`
+ */
+export const applyDashboard = (tx: Tx, change: Change, file: DashboardFile): Promise<Applied[]> =>
+  keepingFilterTypes(
+    tx,
+    change.user,
+    file.queries.map(({ id }) => id),
+    () => storeFile(tx, change, file),
+  );
 
 /** Says what applying a file leaves behind, since it deletes nothing. Call it before `applyDashboard`. */
 export const leftoverNotices = async (db: Db, user: User, file: DashboardFile): Promise<string[]> => {

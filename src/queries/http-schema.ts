@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { parametersSchema } from '../lake/lake.ts';
+import { basedOnSchema, versionSchema } from '../platform/http/versions.ts';
 import { maxFileLength } from './dashboard-file.ts';
 import {
   dashboardDefinitionSchema,
@@ -16,13 +17,19 @@ const summary = z.object({
   owner: z.string().describe("The owner's name."),
   isOwn: z.boolean().describe('Only the owner can change it.'),
   changedAt: z.string(),
+  version: versionSchema,
   redactedAt: z
     .string()
     .optional()
     .describe("When an erasure replaced a person's data in it. Absent once it is saved again."),
 });
 
-const stored = { owner: 'Iara Campos', isOwn: true, changedAt: '2026-12-18T15:05:12.000Z' };
+const stored = {
+  owner: 'Iara Campos',
+  isOwn: true,
+  changedAt: '2026-12-18T15:05:12.000Z',
+  version: '5d41402abc4b2a76',
+};
 const queryId = 'qry_01KCS0V3M8T5R2QX7N4B6W9YZA';
 const dashboardId = 'dsh_01KCS0V3M8T5R2QX7N4B6W9YZB';
 
@@ -52,6 +59,10 @@ export const newQuerySchema = queryDefinitionSchema
   .extend({ sharedWith: sharedWithSchema.default(null) })
   .meta({ title: 'NewSavedQuery', examples: [query] });
 
+export const editedQuerySchema = newQuerySchema
+  .extend({ basedOn: basedOnSchema })
+  .meta({ title: 'EditedSavedQuery', examples: [{ ...query, basedOn: stored.version }] });
+
 export const savedQuerySchema = z
   .object({
     ...queryDefinitionSchema.shape,
@@ -71,6 +82,10 @@ export const savedQuerySchema = z
 export const newDashboardSchema = dashboardDefinitionSchema
   .extend({ sharedWith: sharedWithSchema.default(null) })
   .meta({ title: 'NewDashboard', examples: [dashboard] });
+
+export const editedDashboardSchema = newDashboardSchema
+  .extend({ basedOn: basedOnSchema })
+  .meta({ title: 'EditedDashboard', examples: [{ ...dashboard, basedOn: stored.version }] });
 
 export const dashboardSchema = summary
   .extend({

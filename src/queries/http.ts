@@ -1,16 +1,20 @@
 import type { FastifyRequest } from 'fastify';
 import type { Pool } from 'pg';
 import { z } from 'zod';
+import { createOnce } from '../platform/http/create-once.ts';
 import { operationsOf } from '../platform/http/operation.ts';
 import { principalOf, type Routes } from '../platform/http/server.ts';
+import { versionOf } from '../platform/http/versions.ts';
 import { transaction } from '../platform/postgres/pool.ts';
 import { newId } from '../shared/ids.ts';
 import { applyDashboard, exportDashboard, parseDashboardFile } from './dashboard-file.ts';
-import { openDashboard, putDashboard } from './dashboards.ts';
+import { keepingFilterTypes, openDashboard, putDashboard } from './dashboards.ts';
 import { idSchema, type Kind } from './definitions.ts';
 import {
   dashboardFileSchema,
   dashboardSchema,
+  editedDashboardSchema,
+  editedQuerySchema,
   newDashboardSchema,
   newQuerySchema,
   savedListSchema,
@@ -18,11 +22,12 @@ import {
 } from './http-schema.ts';
 import {
   type Change,
+  contentOf,
   deleteSaved,
-  findOwn,
   findSaved,
   isOwner,
   listSaved,
+  lockForEdit,
   putSaved,
   type Saved,
   type User,
@@ -48,6 +53,7 @@ const summaryOf = (user: User, saved: Saved<Kind>) => ({
   owner: saved.ownerName,
   isOwn: isOwner(user, saved),
   changedAt: saved.changedAt.toISOString(),
+  version: versionOf(contentOf(saved)),
   redactedAt: saved.redactedAt?.toISOString(),
 });
 
@@ -116,16 +122,6 @@ const addListAndDelete = (
 const addQueries = (app: App, deps: Deps): void => {
   const { db, clock } = deps;
   const show = async (user: User, id: string) => queryView(user, await findSaved(db, user, 'query', id));
-  const save = async (
-    request: FastifyRequest,
-    id: string,
-    { sharedWith, ...definition }: z.output<typeof newQuerySchema>,
-  ) => {
-    await transaction(db, (tx) =>
-      putSaved(tx, changeOf(deps, request), 'query', { id, sharedWith, definition }),
-    );
-    return show(principalOf(request), id);
-  };
 
   app.post(
     '/v1/queries',
@@ -133,10 +129,19 @@ const addQueries = (app: App, deps: Deps): void => {
       body: newQuerySchema,
       response: { 201: savedQuerySchema },
       operationId: 'createQuery',
+      creates: true,
       problems: ['conflict'],
       summary: 'Save a query',
     }),
-    async (request, reply) => reply.code(201).send(await save(request, newId('qry', clock()), request.body)),
+    async (request, reply) => {
+      const { sharedWith, ...definition } = request.body;
+      const id = await createOnce(deps, { request, reply }, '/v1/queries', async (tx) => {
+        const query = { id: newId('qry', clock()), sharedWith, definition };
+        await putSaved(tx, changeOf(deps, request), 'query', query);
+        return query.id;
+      });
+      return show(principalOf(request), id);
+    },
   );
   app.get(
     '/v1/queries/:id',
@@ -152,29 +157,28 @@ const addQueries = (app: App, deps: Deps): void => {
     '/v1/queries/:id',
     operation('lake:read', {
       params,
-      body: newQuerySchema,
+      body: editedQuerySchema,
       response: { 200: savedQuerySchema },
       operationId: 'replaceQuery',
       problems: ['conflict'],
       summary: 'Change or share a saved query of the caller',
     }),
     async (request) => {
-      const { id } = await findOwn(db, principalOf(request), 'query', request.params.id);
-      return save(request, id, request.body);
+      const { basedOn, sharedWith, ...definition } = request.body;
+      const query = { id: request.params.id, sharedWith, definition };
+      const change = changeOf(deps, request);
+
+      await transaction(db, async (tx) => {
+        await lockForEdit(tx, change.user, 'query', { ...query, basedOn });
+        await keepingFilterTypes(tx, change.user, [query.id], () => putSaved(tx, change, 'query', query));
+      });
+      return show(change.user, query.id);
     },
   );
 };
 
 const addDashboards = (app: App, deps: Deps): void => {
   const { db, clock } = deps;
-  const save = async (
-    request: FastifyRequest,
-    id: string,
-    { sharedWith, ...definition }: z.output<typeof newDashboardSchema>,
-  ) => {
-    await transaction(db, (tx) => putDashboard(tx, changeOf(deps, request), { id, sharedWith, definition }));
-    return dashboardView(db, principalOf(request), id);
-  };
 
   app.post(
     '/v1/dashboards',
@@ -182,10 +186,19 @@ const addDashboards = (app: App, deps: Deps): void => {
       body: newDashboardSchema,
       response: { 201: dashboardSchema },
       operationId: 'createDashboard',
+      creates: true,
       problems: ['conflict'],
       summary: 'Create a dashboard of saved queries',
     }),
-    async (request, reply) => reply.code(201).send(await save(request, newId('dsh', clock()), request.body)),
+    async (request, reply) => {
+      const { sharedWith, ...definition } = request.body;
+      const id = await createOnce(deps, { request, reply }, '/v1/dashboards', async (tx) => {
+        const dashboard = { id: newId('dsh', clock()), sharedWith, definition };
+        await putDashboard(tx, changeOf(deps, request), dashboard);
+        return dashboard.id;
+      });
+      return dashboardView(db, principalOf(request), id);
+    },
   );
   app.get(
     '/v1/dashboards/:id',
@@ -201,15 +214,22 @@ const addDashboards = (app: App, deps: Deps): void => {
     '/v1/dashboards/:id',
     operation('lake:read', {
       params,
-      body: newDashboardSchema,
+      body: editedDashboardSchema,
       response: { 200: dashboardSchema },
       operationId: 'replaceDashboard',
       problems: ['conflict'],
       summary: 'Change or share a dashboard of the caller',
     }),
     async (request) => {
-      const { id } = await findOwn(db, principalOf(request), 'dashboard', request.params.id);
-      return save(request, id, request.body);
+      const { basedOn, sharedWith, ...definition } = request.body;
+      const dashboard = { id: request.params.id, sharedWith, definition };
+      const change = changeOf(deps, request);
+
+      await transaction(db, async (tx) => {
+        await lockForEdit(tx, change.user, 'dashboard', { ...dashboard, basedOn });
+        await putDashboard(tx, change, dashboard);
+      });
+      return dashboardView(db, change.user, dashboard.id);
     },
   );
 };

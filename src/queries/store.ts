@@ -1,5 +1,6 @@
 import type { Principal } from '../platform/http/auth.ts';
 import { Problem } from '../platform/http/problem.ts';
+import { requireVersion } from '../platform/http/versions.ts';
 import type { Db, Tx } from '../platform/postgres/pool.ts';
 import { recordAudit } from '../platform/security/audit.ts';
 import type { Definitions, Kind } from './definitions.ts';
@@ -90,11 +91,36 @@ export const findSaved = async <K extends Kind>(
 };
 
 /** @throws Problem `not-found`; `forbidden` if it belongs to somebody else */
-export const findOwn = async <K extends Kind>(db: Db, user: User, kind: K, id: string): Promise<Saved<K>> => {
+const findOwn = async <K extends Kind>(db: Db, user: User, kind: K, id: string): Promise<Saved<K>> => {
   const found = await findSaved(db, user, kind, id);
   if (!isOwner(user, found))
     throw new Problem('forbidden', `Only its owner can change this ${kind}. Save a copy.`);
   return found;
+};
+
+/** The part of a query or a dashboard that an edit replaces, and that its version covers. */
+export const contentOf = ({
+  sharedWith,
+  definition,
+}: Pick<Saved<Kind>, 'sharedWith' | 'definition'>): object => ({
+  sharedWith,
+  definition,
+});
+
+/**
+ * Locks one of the user's queries or dashboards for an edit.
+ * @throws Problem as `findOwn`; `conflict` if it has changed since the version `basedOn`
+ */
+export const lockForEdit = async <K extends Kind>(
+  tx: Tx,
+  user: User,
+  kind: K,
+  edit: Pick<Saved<K>, 'id' | 'sharedWith' | 'definition'> & { basedOn: string | undefined },
+): Promise<void> => {
+  await tx.query('SELECT FROM saved_analyses WHERE kind = $1 AND id = $2 FOR UPDATE', [kind, edit.id]);
+  const stored = await findOwn(tx, user, kind, edit.id);
+
+  requireVersion(edit.basedOn, { stored: contentOf(stored), edited: contentOf(edit) });
 };
 
 /**
@@ -119,7 +145,9 @@ export const putSaved = async <K extends Kind>(
     [user.clientId, user.subject, kind, id],
   );
   if (others.rows.length >= maxPerOwner)
-    throw new Problem('conflict', `A user can save at most ${maxPerOwner} of these. Delete one first.`);
+    throw new Problem('conflict', `A user can save at most ${maxPerOwner} of these. Delete one first.`, {
+      members: { reason: 'too_many' },
+    });
 
   const { rowCount } = await tx.query(
     `INSERT INTO saved_analyses AS a (kind, id, client_id, subject, shared_with, definition, changed_at)

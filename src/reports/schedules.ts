@@ -1,4 +1,6 @@
 import { z } from 'zod';
+import type { Principal } from '../platform/http/auth.ts';
+import { createOnce } from '../platform/http/create-once.ts';
 import { operationsOf } from '../platform/http/operation.ts';
 import { Problem } from '../platform/http/problem.ts';
 import { principalOf, type Routes } from '../platform/http/server.ts';
@@ -105,6 +107,7 @@ const scheduleSchema = z
     queryId: z.string().optional(),
     dashboardId: z.string().optional(),
     areaId: z.string().optional(),
+    contractId: z.string().optional(),
     email: z.string().optional().describe('Who is told of each report.'),
     failure: z.string().nullable().describe('Why the last run produced no report.'),
   })
@@ -146,6 +149,7 @@ const viewOf = (row: Row): Schedule => ({
   queryId: row.pedido.query?.queryId,
   dashboardId: row.pedido.query?.dashboardId,
   areaId: row.pedido.parameters?.areaId,
+  contractId: row.pedido.parameters?.contractId,
   email: row.pedido.notify?.email,
 });
 
@@ -162,6 +166,59 @@ export const storedHourSql = "date_part('hour', proximo AT TIME ZONE 'America/Sa
 const longestDays = 366;
 const maxSchedules = 100;
 
+const requireEndWithinYear = (until: string, now: Date): void => {
+  const latest = new Date(now.getTime() + longestDays * 86_400_000);
+  if (new Date(until) <= now || new Date(until) > latest) {
+    throw new Problem('validation-failed', 'The request is not valid; see violations.', {
+      violations: [{ pointer: '/until', ...violation('schedule_end', { latest: latest.toISOString() }) }],
+    });
+  }
+};
+
+/** Stores a schedule with its owner's rights, and returns its id. @throws Problem `conflict` if they have too many */
+const insertSchedule = async (
+  tx: Db,
+  { clientId, subject, scopes, areas, clients }: Principal,
+  { every, hour, days, until, report }: z.output<typeof bodySchema>,
+  now: Date,
+): Promise<string> => {
+  const held = await tx.query(
+    'SELECT FROM relatorios_programados WHERE cliente_id = $1 AND solicitante = $2 LIMIT $3',
+    [clientId, subject, maxSchedules],
+  );
+  if (held.rowCount === maxSchedules) {
+    throw new Problem(
+      'conflict',
+      `At most ${maxSchedules} reports can be scheduled. Delete a schedule first.`,
+      {
+        members: { reason: 'too_many' },
+      },
+    );
+  }
+
+  const id = newId('prg', now);
+  const rights = { scopes: [...scopes], areas: [...areas], clients: [...clients] };
+  const coversPrevious = days === undefined && every !== 'day' && report.kind !== queryKind;
+  await tx.query(
+    `INSERT INTO relatorios_programados (programa_id, cliente_id, solicitante, direitos, pedido, cada, dias, proximo, ate, cobre_anterior)
+     VALUES ($1, $2, $3, $4, $5, $6, $7, ${nextOccurrenceSql('$8::timestamptz', '$6::text', '$10::int')}, $9, $11)`,
+    [
+      id,
+      clientId,
+      subject,
+      JSON.stringify(rights),
+      JSON.stringify(report),
+      every,
+      typeof days === 'number' ? days : null,
+      now,
+      until,
+      hour,
+      coversPrevious,
+    ],
+  );
+  return id;
+};
+
 /** HTTP routes to create, list and delete the caller's report schedules. */
 export const scheduleRoutes =
   (deps: SubmitDeps): Routes =>
@@ -175,62 +232,26 @@ export const scheduleRoutes =
           body: bodySchema,
           response: { 201: scheduleSchema },
           operationId: 'createReportSchedule',
+          creates: true,
           problems: ['conflict'],
           summary: "Schedule a recurring report with this token's permissions",
         },
         orLakeReader,
       ),
       async (request, reply) => {
-        const { every, hour, days, until, report } = request.body;
-        const principal = principalFor(request, 'reports:write', report.kind);
-        const now = clock();
-        const latest = new Date(now.getTime() + longestDays * 86_400_000);
-        if (new Date(until) <= now || new Date(until) > latest)
-          throw new Problem('validation-failed', 'The request is not valid; see violations.', {
-            violations: [
-              {
-                pointer: '/until',
-                code: 'invalid',
-                message: `expected a future time no later than ${latest.toISOString()}`,
-              },
-            ],
-          });
-        await acceptReport(deps, principal, report);
-        const held = await db.query(
-          'SELECT FROM relatorios_programados WHERE cliente_id = $1 AND solicitante = $2 LIMIT $3',
-          [principal.clientId, principal.subject, maxSchedules],
+        const principal = principalFor(request, 'reports:write', request.body.report.kind);
+        requireEndWithinYear(request.body.until, clock());
+        await acceptReport(deps, principal, request.body.report);
+
+        const id = await createOnce(deps, { request, reply }, '/v1/reports/schedules', (tx) =>
+          insertSchedule(tx, principal, request.body, clock()),
         );
-        if (held.rowCount === maxSchedules)
-          throw new Problem(
-            'conflict',
-            `At most ${maxSchedules} reports can be scheduled. Delete a schedule first.`,
-          );
-        const rights = {
-          scopes: [...principal.scopes],
-          areas: [...principal.areas],
-          clients: [...principal.clients],
-        };
-        const coversPrevious = days === undefined && every !== 'day' && report.kind !== queryKind;
-        const { rows } = await db.query<Row>(
-          `INSERT INTO relatorios_programados (programa_id, cliente_id, solicitante, direitos, pedido, cada, dias, proximo, ate, cobre_anterior)
-           VALUES ($1, $2, $3, $4, $5, $6, $7, ${nextOccurrenceSql('$8::timestamptz', '$6::text', '$10::int')}, $9, $11) RETURNING *`,
-          [
-            newId('prg', now),
-            principal.clientId,
-            principal.subject,
-            JSON.stringify(rights),
-            JSON.stringify(report),
-            every,
-            typeof days === 'number' ? days : null,
-            now,
-            until,
-            hour,
-            coversPrevious,
-          ],
-        );
-        const [stored] = rows;
-        if (!stored) throw new Error('the schedule is missing after it was stored');
-        return reply.code(201).send(viewOf(stored));
+        const { rows } = await db.query<Row>('SELECT * FROM relatorios_programados WHERE programa_id = $1', [
+          id,
+        ]);
+        if (!rows[0])
+          throw new Problem('not-found', 'The schedule of this Idempotency-Key has been deleted.');
+        return viewOf(rows[0]);
       },
     );
     app.get(

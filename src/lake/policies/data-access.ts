@@ -75,6 +75,8 @@ export const requestAccess = async (
   { db, clock, policies, lake }: AccessDeps,
   { principal, requestId }: Caller,
   { table, purpose, reason, until }: z.output<typeof accessRequestSchema>,
+  /** Runs the insertion in a transaction, unless the request is a retry, and returns the id. */
+  once: (insert: (tx: Db) => Promise<string>) => Promise<string> = (insert) => transaction(db, insert),
 ): Promise<DataAccess> => {
   const now = clock();
   const found = isTableName(table) ? await findTable(await lake(), table) : null;
@@ -97,10 +99,10 @@ export const requestAccess = async (
   ];
   if (violations.length > 0) throw new Problem('validation-failed', 'See violations.', { violations });
   const id = newId('acc', now);
-  return transaction(db, async (tx) => {
-    const { rows } = await tx.query<AccessRow>(
+  const storedId = await once(async (tx) => {
+    await tx.query(
       `INSERT INTO acessos_dados (acesso_id, cliente_id, solicitante, tabela, finalidade, motivo, ate, pedido_em)
-       VALUES ($1, $2, $3, $4, $5, $6, $7, $8) RETURNING *`,
+       VALUES ($1, $2, $3, $4, $5, $6, $7, $8)`,
       [id, principal.clientId, principal.subject, table, purpose, maskText(reason), until, now],
     );
     const detail = { table, purpose, until };
@@ -112,8 +114,11 @@ export const requestAccess = async (
       requestId,
       detail,
     });
-    return accessOf(onlyRow(rows), now);
+    return id;
   });
+
+  const { rows } = await db.query<AccessRow>('SELECT * FROM acessos_dados WHERE acesso_id = $1', [storedId]);
+  return accessOf(onlyRow(rows), now);
 };
 
 const onlyRow = (rows: readonly AccessRow[]): AccessRow => {

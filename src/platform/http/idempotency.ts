@@ -39,7 +39,7 @@ export const idempotencyHeader = (headers: IncomingHttpHeaders): string | undefi
 export const keyOfBody = (
   principal: Pick<Principal, 'clientId' | 'subject'>,
   key: string | undefined,
-  use: 'order' | 'report' | 'decision',
+  use: 'order' | 'report' | 'decision' | `/v1/${string}`,
   body: unknown,
 ): IdempotencyKey | undefined => {
   if (key === undefined) return undefined;

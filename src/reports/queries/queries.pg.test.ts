@@ -329,6 +329,57 @@ describe('sharing', () => {
   });
 });
 
+describe('editing', () => {
+  const call = <Body>(method: string, path: string, body?: object, headers = {}) =>
+    desk.call<Body>(method, `/v1/${path}`, { as: tokens.owner, body, headers });
+  const showing = (...queries: string[]) => ({
+    name: 'Fechamento',
+    sharedWith: 'CRD01',
+    panels: queries.map((query) => ({ query, show: 'table' })),
+  });
+
+  it('a retry with the same key creates no second query', async () => {
+    const post = (body: object) => call<SavedQuery>('POST', 'queries', body, { 'idempotency-key': 'k-1' });
+    const [first, retry] = [await post(payments), await post(payments)];
+
+    expect([retry.status, retry.body.id]).toEqual([201, first.body.id]);
+    expect((await post({ ...payments, name: 'Outra' })).status).toBe(422);
+  });
+
+  it('refuses an edit of an older version, but not its own retry', async () => {
+    const shared = showing(await save(payments));
+    const { id, version } = (await call<Dashboard>('POST', 'dashboards', shared)).body;
+    const put = (change: object) =>
+      call('PUT', `dashboards/${id}`, { ...shared, ...change, basedOn: version });
+
+    expect((await put({ sharedWith: null })).status).toBe(200);
+    expect((await put({ sharedWith: null })).status).toBe(200);
+    expect(await put({ name: 'Outro' })).toMatchObject({ status: 409, body: { reason: 'outdated_version' } });
+  });
+
+  it('accepts an edit that adds no fault to a dashboard with two lost queries', async () => {
+    const lost = [await save(payments, tokens.colleague), await save(payments, tokens.colleague)];
+    const { id } = (await call<Dashboard>('POST', 'dashboards', showing(...lost))).body;
+    for (const query of lost) await desk.call('DELETE', `/v1/queries/${query}`, { as: tokens.colleague });
+    const put = async (body: object) => (await call('PUT', `dashboards/${id}`, body)).status;
+
+    expect(await put({ ...showing(...lost), sharedWith: null })).toBe(200);
+    expect(await put(showing(...lost.slice(1)))).toBe(200);
+    expect(await put(showing(...lost))).toBe(422);
+  });
+
+  it("refuses a parameter's new type that a dashboard's other panel does not have, and names the dashboard", async () => {
+    const [one, other] = [await save(payments), await save(payments)];
+    await call('POST', 'dashboards', showing(one, other));
+
+    const parameters = [{ name: 'minimo', type: 'integer', value: '1' }];
+    const refused = await call('PUT', `queries/${one}`, { ...payments, parameters });
+
+    expect([refused.status, refused.text]).toEqual([422, expect.stringContaining('Fechamento')]);
+    expect((await call<SavedQuery>('GET', `queries/${one}`)).body.parameters[0]?.type).toBe('decimal');
+  });
+});
+
 describe('a dashboard', () => {
   const yaml = `id: loja
 name: Loja

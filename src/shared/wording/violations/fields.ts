@@ -38,6 +38,14 @@ export const fieldViolations = {
   },
   date: { en: 'expected a date such as 1980-12-31', pt: 'Informe uma data que exista, como 31/12/2026.' },
   date_in_future: { en: 'expected today or an earlier day', pt: 'Informe hoje ou um dia anterior.' },
+  group_code: {
+    en: 'expected a group code, such as A00060',
+    pt: 'Informe o código do grupo, com até 6 letras e números, como A00060.',
+  },
+  month_before_last: withParams<{ last: number; found: number }>({
+    en: ({ last, found }) => `expected a month before the last one (${last}), found ${found}`,
+    pt: ({ last }) => `Este plano termina no mês ${last}. Informe um mês anterior.`,
+  }),
   end_before_start: { en: 'expected a time after `from`', pt: 'O fim precisa vir depois do início.' },
   characters: {
     en: 'expected text without U+0000',

@@ -32,6 +32,10 @@ export const mandateViolations = {
     en: 'a company cannot represent itself',
     pt: 'A empresa não pode representar a si mesma.',
   },
+  end_before_issue: {
+    en: 'expected a day on or after "issued"',
+    pt: 'O documento não pode vencer antes da própria data. Confira as duas datas.',
+  },
   term_end_required: { en: 'allowed only with "until"', pt: 'Informe também o fim do mandato.' },
   extension_before_term_end: {
     en: 'expected a day after "until", together with "afterTerm"',

@@ -15,6 +15,10 @@ export const reportViolations = {
     en: 'a schedule cannot name a person',
     pt: 'Um agendamento não pode ter CPF, e-mail ou telefone nos filtros.',
   },
+  schedule_end: withParams<{ latest: string }>({
+    en: ({ latest }) => `expected a future time no later than ${latest}`,
+    pt: () => 'Informe um dia entre hoje e daqui a um ano.',
+  }),
   area_id: { en: 'expected an area id such as CRD01, or *', pt: 'Informe o código da área.' },
   parameter_unknown: { en: 'unknown parameter', pt: 'A consulta não tem este parâmetro.' },
   one_of_required: withParams<{ names: readonly string[] }>({
@@ -28,6 +32,12 @@ export const reportViolations = {
   parameter_type_differs: withParams<{ name: string; type: string }>({
     en: ({ name, type }) => `expected $${name} to be of type ${type}, as in an earlier panel`,
     pt: ({ name }) => `O parâmetro $${name} tem outro tipo em um quadro anterior.`,
+  }),
+  parameter_type_in_dashboard: withParams<{ name: string; dashboard: string }>({
+    en: ({ name, dashboard }) =>
+      `expected $${name} to have one type in all queries of the dashboard "${dashboard}"; rename the parameter, or remove the panel first`,
+    pt: ({ name, dashboard }) =>
+      `No painel “${dashboard}”, outro quadro usa $${name} com outro tipo. Mantenha o tipo, dê outro nome ao parâmetro ou retire antes o quadro.`,
   }),
 };
 
