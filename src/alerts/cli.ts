@@ -50,7 +50,7 @@ Examples:
     .option('--limit <n>', 'max number of alerts to list', integerOption(), 50)
     .action(async (options: ListOptions) => (await load()).listCommand(context, options));
   for (const [name, about, taken] of [
-    ['acknowledge', 'acknowledge an alert, which stops repeat notifications', true],
+    ['acknowledge', 'acknowledge an alert, which stops its notifications until it resolves', true],
     ['release', 'remove your acknowledgement of an alert', false],
   ] as const)
     effect(add(name, about), 'writes')

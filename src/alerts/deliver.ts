@@ -9,8 +9,16 @@ import type { ChannelDeps } from './channels/channel.ts';
 import { type ChannelName, channels } from './channels/channels.ts';
 import type { Alert, Message } from './contract.ts';
 import { withFinding } from './findings.ts';
+import { isMuted } from './routing/plan.ts';
 import { personOf, type Routes } from './routing/routes-file.ts';
-import { findAlerts, recordAttempt, unsentMessage } from './store.ts';
+import {
+  deleteMessage,
+  findAlerts,
+  narrowMessage,
+  recordAttempt,
+  silencesAt,
+  unsentMessage,
+} from './store.ts';
 
 /** Retries a notification whose first delivery failed, for about five hours. */
 export const alertMessageQueue: Queue<{ messageId: string }> = {
@@ -113,6 +121,26 @@ export type DeliverDeps = SendDeps & {
 };
 
 /**
+ * Takes off a waiting message the alerts that were acknowledged or silenced since it was planned. Their receiver then
+ * counts as not notified, and so is notified once they are no longer muted. Returns undefined if nothing is left.
+ */
+const withoutMuted = async ({ db, clock }: DeliverDeps, message: Message): Promise<Message | undefined> => {
+  const now = clock();
+  const silences = await silencesAt(db, now);
+  const muted = (await findAlerts(db, message.begun)).filter((alert) => isMuted(silences, alert, now));
+  if (muted.length === 0) return message;
+
+  const begun = message.begun.filter((id) => !muted.some((alert) => alert.id === id));
+  if (begun.length + message.ended.length === 0) {
+    await deleteMessage(db, message.id);
+    return undefined;
+  }
+
+  await narrowMessage(db, message.id, begun);
+  return { ...message, begun };
+};
+
+/**
  * Sends a stored message, unless it was already sent or another process is sending it (`sendExclusively`).
  * After a crash between the provider's response and the database update, it is sent again with the same id.
  */
@@ -123,8 +151,10 @@ export const deliverMessage = async (
 ): Promise<void> => {
   const { db, log, clock } = deps;
   await sendExclusively(db, messageId, async () => {
-    const message = await unsentMessage(db, messageId);
+    const planned = await unsentMessage(db, messageId);
+    const message = planned && (await withoutMuted(deps, planned));
     if (!message) return;
+
     const alerts: Alert[] = [];
     for (const alert of await findAlerts(db, [...message.begun, ...message.ended]))
       alerts.push(await withFinding(db, alert, deps.publicUrl));

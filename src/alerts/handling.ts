@@ -1,7 +1,7 @@
 import type { Pool } from 'pg';
 import { Problem } from '../platform/http/problem.ts';
 import type { Jobs } from '../platform/jobs/jobs.ts';
-import { transaction } from '../platform/postgres/pool.ts';
+import { type Tx, transaction } from '../platform/postgres/pool.ts';
 import { recordAudit } from '../platform/security/audit.ts';
 import { newId } from '../shared/ids.ts';
 import { maskText } from '../shared/mask.ts';
@@ -34,21 +34,23 @@ export const findAlert = async (
 };
 
 /**
- * Acknowledges an alert, which stops repeat notifications, or removes the acknowledgement if `taken` is
+ * Acknowledges an alert, which stops its notifications, or removes the acknowledgement if `taken` is
  * false. Idempotent.
+ * @param caller.from the colleague whose acknowledgement the caller takes over
  * @throws Problem `not-found`; `conflict` if the alert is resolved or another user has acknowledged it
  */
 export const acknowledgeAlert = async (
   deps: HandlingDeps,
-  { by, areas }: { by: string; areas: Areas },
+  { by, areas, from }: { by: string; areas: Areas; from?: string | undefined },
   id: string,
   taken = true,
 ): Promise<Alert> => {
   await findAlert(deps, areas, id);
   const at = deps.clock();
   const changed = await transaction(deps.db, async (tx) => {
-    if (!(await setAcknowledgement(tx, id, { by, at, taken }))) return false;
-    await recordAudit(tx, { at, by, action: taken ? 'alert.acknowledge' : 'alert.release', resource: id });
+    if (!(await setAcknowledgement(tx, id, { by, at, taken, from }))) return false;
+    const action = taken ? 'alert.acknowledge' : 'alert.release';
+    await recordAudit(tx, { at, by, action, resource: id, ...(from && { detail: { from } }) });
     return true;
   });
   const alert = await findAlert(deps, areas, id);
@@ -58,20 +60,24 @@ export const acknowledgeAlert = async (
     alert.state === 'resolved'
       ? `Alert ${id} is already resolved.`
       : `${alert.acknowledged?.by ?? 'Nobody'} has acknowledged alert ${id}.`,
+    { members: { reason: alert.state === 'resolved' ? 'alert_resolved' : 'alert_taken' } },
   );
+};
+
+/** Stores a silence that starts at `from`, with its audit entry. */
+export const storeSilence = async (tx: Tx, by: string, given: NewSilence, from: Date): Promise<Silence> => {
+  const until = new Date(from.getTime() + given.hours * 3_600_000);
+  const silence = { id: newId('sil', from), match: given.match, reason: given.reason, by, from, until };
+  await insertSilence(tx, silence);
+
+  const detail = { match: given.match, until: until.toISOString(), reason: maskText(given.reason) };
+  await recordAudit(tx, { at: from, by, action: 'alert.silence', resource: silence.id, detail });
+  return silence;
 };
 
 /** Silences matching alerts for some hours. */
 export const silenceAlerts = ({ db, clock }: HandlingDeps, by: string, given: NewSilence): Promise<Silence> =>
-  transaction(db, async (tx) => {
-    const from = clock();
-    const until = new Date(from.getTime() + given.hours * 3_600_000);
-    const silence = { id: newId('sil', from), match: given.match, reason: given.reason, by, from, until };
-    await insertSilence(tx, silence);
-    const detail = { match: given.match, until: until.toISOString(), reason: maskText(given.reason) };
-    await recordAudit(tx, { at: from, by, action: 'alert.silence', resource: silence.id, detail });
-    return silence;
-  });
+  transaction(db, (tx) => storeSilence(tx, by, given, clock()));
 
 export type NewSilence = Pick<Silence, 'match' | 'reason'> & { readonly hours: number };
 

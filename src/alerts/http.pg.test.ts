@@ -35,7 +35,11 @@ beforeAll(async () => {
     },
   });
   const queue = { queue: 'delivery', waiting: 2, deferred: 0, active: 1, dead: 3 };
-  const jobs = { overview: async () => [queue], redrive: async () => queue.dead };
+  const dead = ['12:00', '11:00'].map((time) => ({
+    error: { message: 'expected 2xx, found 503' },
+    diedAt: `2026-12-18T${time}:00.000Z`,
+  }));
+  const jobs = { overview: async () => [queue], dead: async () => dead, redrive: async () => queue.dead };
   await alertRoutes({
     db: database.pool,
     clock: () => now,
@@ -131,6 +135,17 @@ it('lets only the first user acknowledge an alert, and only that user remove the
   ]);
 });
 
+it("takes over a colleague's alert, unless a third person has it by then", async () => {
+  const path = `/v1/alerts/${await add()}/acknowledge`;
+  await call(ana, 'POST', path);
+
+  expect((await call(bia, 'POST', `${path}?from=ana`)).body.acknowledged.by).toBe('bia');
+  expect(await call('caio * ops:read ops:write', 'POST', `${path}?from=ana`)).toMatchObject({
+    status: 409,
+    body: { reason: 'alert_taken' },
+  });
+});
+
 it('silences matching alerts until the silence ends, and rejects a silence without match criteria', async () => {
   const [one, other] = [
     await add({ labels: { partner: 'people' } }),
@@ -197,13 +212,20 @@ it('reports partner health across all processes, the state of job queues, and ga
       { partner: 'people', state: 'unstable', slowestMs: 190, failureRate: 0.25, ordersWaiting: 0 },
       { partner: 'powers', state: 'away', slowestMs: null, failureRate: null, ordersWaiting: 14 },
     ],
-    queues: [{ queue: 'delivery', dead: 3 }],
+    queues: [
+      {
+        queue: 'delivery',
+        dead: 3,
+        failures: [{ error: 'expected 2xx, found 503', lastAt: '2026-12-18T12:00:00.000Z' }],
+      },
+    ],
     sources: [
       { kind: 'bcb', source: 'sgs', days: [{ day: '2026-12-16', state: 'hole', rows: 12 }] },
       { source: 'daily', days: [{ day: '2026-12-17' }] },
       { source: 'full', days: [{ day: '2026-12-17' }] },
     ],
   });
+  expect((await call('caio CRD01 ops:read', 'GET', '/v1/operations')).body.queues[0].failures).toEqual([]);
   expect((await call(ana, 'POST', '/v1/queues/delivery/redrive')).body).toEqual({
     queue: 'delivery',
     moved: 3,

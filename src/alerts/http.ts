@@ -1,9 +1,11 @@
 import type { FastifyRequest } from 'fastify';
 import { z } from 'zod';
 import { visibleAreas } from '../platform/http/auth.ts';
+import { createOnce } from '../platform/http/create-once.ts';
 import { operationsOf } from '../platform/http/operation.ts';
 import { checkedCursor } from '../platform/http/problem.ts';
 import { principalOf, type Routes } from '../platform/http/server.ts';
+import { storableText } from '../platform/http/text-schema.ts';
 import { undoAction } from './actions/run.ts';
 import { alertmanagerSchema, ingestAlertmanager } from './alertmanager.ts';
 import { type Alert, alertTypes, severities } from './contract.ts';
@@ -14,14 +16,14 @@ import {
   type HandlingDeps,
   type RedriveDeps,
   redriveQueue,
-  silenceAlerts,
+  storeSilence,
   unsilenceAlerts,
 } from './handling.ts';
 import { type OperationsDeps, operationsSchema, readOperations } from './operations.ts';
 import { type AlertsReader, listAlertViews, viewAlerts } from './reading.ts';
 import { silenceWarnings } from './routing/match-warnings.ts';
 import type { RuleSet } from './rules/rule-file.ts';
-import { silencesAt } from './store.ts';
+import { findSilence, silencesAt } from './store.ts';
 import {
   type AlertView,
   actionSchema,
@@ -112,11 +114,19 @@ const addAlerts =
       '/v1/alerts/:alertId/acknowledge',
       operation('ops:write', {
         ...taking,
+        querystring: z.strictObject({
+          from: storableText(255)
+            .optional()
+            .describe("To take over a colleague's alert: its `acknowledged.by`."),
+        }),
         operationId: 'acknowledgeAlert',
-        summary: 'Acknowledge an alert, which stops repeat notifications',
+        summary: 'Acknowledge an alert, which stops its notifications until it resolves',
       }),
       async (request) =>
-        viewOne(deps, await acknowledgeAlert(deps, callerOf(request), request.params.alertId)),
+        viewOne(
+          deps,
+          await acknowledgeAlert(deps, { ...callerOf(request), ...request.query }, request.params.alertId),
+        ),
     );
     app.delete(
       '/v1/alerts/:alertId/acknowledge',
@@ -148,12 +158,19 @@ const addSilences =
         body: newSilenceSchema,
         response: { 201: silenceSchema },
         operationId: 'createSilence',
+        creates: true,
         summary: 'Silence matching alerts for a period',
       }),
       async (request, reply) => {
         const warnings = await silenceWarnings(deps.db, deps.rules.rules, request.body.match);
-        const silence = await silenceAlerts(deps, callerOf(request).by, request.body);
-        return reply.code(201).send({ ...silenceView(silence), ...(warnings.length > 0 && { warnings }) });
+        const silenceId = await createOnce(deps, { request, reply }, '/v1/silences', async (tx) => {
+          const stored = await storeSilence(tx, callerOf(request).by, request.body, deps.clock());
+          return stored.id;
+        });
+
+        const silence = await findSilence(deps.db, silenceId);
+        if (!silence) throw new Error(`silence ${silenceId} could not be read back`);
+        return { ...silenceView(silence), ...(warnings.length > 0 && { warnings }) };
       },
     );
     app.delete(

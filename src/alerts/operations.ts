@@ -1,13 +1,14 @@
 import type { Pool } from 'pg';
 import { z } from 'zod';
 import type { Jobs } from '../platform/jobs/jobs.ts';
+import { withoutValues } from '../platform/jobs/outcomes/run-errors.ts';
 import { severities } from './contract.ts';
 import { compileQuery, maxLookbacks } from './promql/query.ts';
 import { type AlertsReader, listAlertViews } from './reading.ts';
 import { onCall } from './routing/routes-file.ts';
 import { openHistory } from './samples/history.ts';
-import { readingsSince } from './store.ts';
-import { alertSchema } from './view.ts';
+import { namesOf, readingsSince, silencesAt } from './store.ts';
+import { alertSchema, silenceSchema, silenceView } from './view.ts';
 
 const minutes = 5;
 const calls = (outcome: string): string =>
@@ -53,6 +54,9 @@ const queueSchema = z.object({
   dead: z
     .number()
     .describe('Jobs that used all their attempts. `POST /v1/queues/{queue}/redrive` requeues them.'),
+  failures: z
+    .array(z.object({ error: z.string(), lastAt: z.string() }))
+    .describe('The distinct errors of the newest dead jobs. Only for a token with all areas.'),
 });
 
 const dayStates = ['done', 'planned', 'running', 'retrying', 'hole'] as const;
@@ -81,6 +85,9 @@ export const operationsSchema = z
       .array(z.object({ receiver: z.string(), name: z.string() }))
       .describe('Who is on call for new alerts.'),
     alerts: z.array(alertSchema).describe('Open alerts, most severe first.'),
+    silences: z
+      .array(silenceSchema.omit({ warnings: true }).extend({ name: z.string().nullable() }))
+      .describe('Active silences, newest first, each with the name of who set it.'),
     partners: z.array(partnerSchema),
     queues: z.array(queueSchema),
     sources: z.array(sourceSchema).describe('Ingestion status of each source over the last six weeks.'),
@@ -92,11 +99,21 @@ export const operationsSchema = z
         at: '2026-12-18T15:09:00.000Z',
         onCall: [{ receiver: 'plantao', name: 'Renata Prado' }],
         alerts: [],
+        silences: [],
         partners: [
           { partner: 'people', state: 'answers', slowestMs: 180, failureRate: 0.002, ordersWaiting: 0 },
           { partner: 'powers', state: 'away', slowestMs: null, failureRate: 1, ordersWaiting: 14 },
         ],
-        queues: [{ queue: 'delivery', waiting: 2, deferred: 0, active: 1, dead: 3 }],
+        queues: [
+          {
+            queue: 'delivery',
+            waiting: 2,
+            deferred: 0,
+            active: 1,
+            dead: 3,
+            failures: [{ error: 'expected 2xx, found 503', lastAt: '2026-12-18T15:02:00.000Z' }],
+          },
+        ],
         sources: [
           {
             kind: 'consolidate',
@@ -177,19 +194,46 @@ const sourceDays = async (db: Pool, now: Date): Promise<Operations['sources']> =
   });
 };
 
-export type OperationsDeps = AlertsReader & { readonly jobs: Pick<Jobs, 'overview'> };
+export type OperationsDeps = AlertsReader & { readonly jobs: Pick<Jobs, 'overview' | 'dead'> };
+
+const examinedDeadJobs = 20;
+const maxFailures = 3;
+
+const deadJobError = z.object({ message: z.string() }).catch({ message: '' });
+
+/** Returns the queues. A job's error may name an order of any area, so `showsErrors` needs access to all. */
+const queueStates = async ({ jobs }: OperationsDeps, showsErrors: boolean): Promise<Operations['queues']> =>
+  Array.fromAsync(await jobs.overview(), async (queue) => {
+    const dead = showsErrors && queue.dead > 0 ? await jobs.dead(examinedDeadJobs, queue.queue) : [];
+    const byError = Map.groupBy(dead, ({ error }) => withoutValues(deadJobError.parse(error).message));
+
+    const failures = [...byError].flatMap(([error, [newest]]) =>
+      error && newest ? [{ error, lastAt: newest.diedAt }] : [],
+    );
+    return { ...queue, failures: failures.slice(0, maxFailures) };
+  });
+
+const namedSilences = async (db: Pool, now: Date): Promise<Operations['silences']> => {
+  const silences = await silencesAt(db, now);
+  const names = await namesOf(
+    db,
+    silences.map(({ by }) => by),
+  );
+  return silences.map((silence) => ({ ...silenceView(silence), name: names.get(silence.by) ?? null }));
+};
 
 /** Returns the on-call overview. `areas` limits the alerts to those bank departments; null means all. */
 export const readOperations = async (
   deps: OperationsDeps,
   areas: readonly string[] | null,
 ): Promise<Operations> => {
-  const { db, jobs, clock, routes } = deps;
+  const { db, clock, routes } = deps;
   const now = clock();
-  const [alerts, partners, queues, sources] = await Promise.all([
+  const [alerts, silences, partners, queues, sources] = await Promise.all([
     listAlertViews(deps, { state: 'open', areas, limit: 200 }),
+    namedSilences(db, now),
     partnerStates(db, now),
-    jobs.overview(),
+    queueStates(deps, areas === null),
     sourceDays(db, now),
   ]);
   return {
@@ -198,6 +242,7 @@ export const readOperations = async (
     alerts: alerts.items.toSorted(
       (one, next) => severities.indexOf(one.severity) - severities.indexOf(next.severity),
     ),
+    silences,
     partners,
     queues,
     sources,

@@ -108,20 +108,20 @@ export const saveAlerts = async (
 
 /**
  * Acknowledges a firing alert, or removes the acknowledgement. Returns false if the alert is resolved, or
- * acknowledged by someone else.
+ * acknowledged by someone other than `from`.
  */
 export const setAcknowledgement = async (
   tx: Tx,
   id: string,
-  { by, at, taken }: { by: string; at: Date; taken: boolean },
+  { by, at, taken, from }: { by: string; at: Date; taken: boolean; from?: string | undefined },
 ): Promise<boolean> => {
   const { rowCount } = await tx.query(
     taken
       ? `UPDATE alerts SET acknowledged_by = $2, acknowledged_at = $3
-         WHERE alert_id = $1 AND state = 'firing' AND acknowledged_by IS NULL`
+         WHERE alert_id = $1 AND state = 'firing' AND (acknowledged_by IS NULL OR acknowledged_by = $4)`
       : `UPDATE alerts SET acknowledged_by = NULL, acknowledged_at = NULL
          WHERE alert_id = $1 AND state = 'firing' AND acknowledged_by = $2 AND acknowledged_at <= $3`,
-    [id, by, at],
+    taken ? [id, by, at, from ?? null] : [id, by, at],
   );
   return rowCount === 1;
 };
@@ -174,6 +174,15 @@ export const pendingMessages = async (db: Db): Promise<{ messageId: string; atte
     `SELECT message_id AS "messageId", attempts AS attempt FROM alert_messages WHERE state = 'pending' ORDER BY message_id`,
   );
   return rows;
+};
+
+export const deleteMessage = async (db: Db, id: string): Promise<void> => {
+  await db.query('DELETE FROM alert_messages WHERE message_id = $1', [id]);
+};
+
+/** Replaces the firing alerts that a message reports. */
+export const narrowMessage = async (db: Db, id: string, begun: readonly string[]): Promise<void> => {
+  await db.query('UPDATE alert_messages SET begun = $2 WHERE message_id = $1', [id, begun]);
 };
 
 /** Records the outcome of an attempt to send a message. */
@@ -237,6 +246,14 @@ export const silencesAt = async (db: Db, now: Date): Promise<Silence[]> => {
     [now],
   );
   return rows;
+};
+
+export const findSilence = async (db: Db, id: string): Promise<Silence | undefined> => {
+  const { rows } = await db.query<Silence>(
+    `SELECT ${silenceColumns} FROM alert_silences WHERE silence_id = $1`,
+    [id],
+  );
+  return rows[0];
 };
 
 export const insertSilence = async (

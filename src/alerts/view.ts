@@ -1,8 +1,9 @@
 import { z } from 'zod';
+import { storableText } from '../platform/http/text-schema.ts';
 import type { StoredAction } from './actions/run.ts';
 import { type Alert, alertTypes, type Silence, severities } from './contract.ts';
 import { matchSchema } from './routing/matching.ts';
-import { isSilenced } from './routing/plan.ts';
+import { silencesOf } from './routing/plan.ts';
 import type { Routes } from './routing/routes-file.ts';
 import type { StoredMessage } from './store.ts';
 
@@ -34,6 +35,7 @@ const alertExample = {
   resolvedAt: null,
   acknowledged: { by: 'renata', name: 'Renata Prado', at: '2026-12-18T15:01:12.000Z' },
   silenced: false,
+  silenceIds: [],
   told: [
     {
       receiver: 'renata',
@@ -96,6 +98,7 @@ export const alertSchema = z
       .nullable()
       .describe('Who acknowledged it.'),
     silenced: z.boolean().describe('Whether its notifications are currently suppressed.'),
+    silenceIds: z.array(z.string()).describe('The silences that suppress them.'),
     told: z
       .array(
         z.object({
@@ -156,7 +159,8 @@ export const alertView = (
     name: names.get(alert.acknowledged.by) ?? null,
     at: alert.acknowledged.at.toISOString(),
   },
-  silenced: isSilenced(silences, alert, now),
+  silenced: silencesOf(silences, alert, now).length > 0,
+  silenceIds: silencesOf(silences, alert, now).map(({ id }) => id),
   told: messages
     .filter(({ begun }) => begun.includes(alert.id))
     .map(({ receiver, channel, at, state }) => ({
@@ -177,7 +181,7 @@ export const newSilenceSchema = z
       .positive()
       .max(24 * 30)
       .describe('Duration, starting now.'),
-    reason: z.string().trim().min(1).max(500),
+    reason: storableText(500).trim().min(1),
   })
   .meta({
     title: 'NewSilence',

@@ -20,8 +20,12 @@ export type Known = {
 
 type Due = { readonly receiver: string; readonly alert: Alert; readonly reason: Message['reason'] };
 
-export const isSilenced = (silences: readonly Silence[], alert: Alert, now: Date): boolean =>
-  silences.some(({ match, from, until }) => from <= now && now < until && isMatched(match, alert));
+export const silencesOf = (silences: readonly Silence[], alert: Alert, now: Date): Silence[] =>
+  silences.filter(({ match, from, until }) => from <= now && now < until && isMatched(match, alert));
+
+/** Whether a firing alert sends nothing, because somebody has acknowledged or silenced it. */
+export const isMuted = (silences: readonly Silence[], alert: Alert, now: Date): boolean =>
+  alert.state === 'firing' && (alert.acknowledged !== null || silencesOf(silences, alert, now).length > 0);
 
 /**
  * Decides which messages to send now. Each receiver is notified once when an alert fires and once when it is
@@ -56,7 +60,7 @@ export const planMessages = (routes: Routes, known: Known, now: Date): Message[]
 const dueOfFiring = (routes: Routes, { alerts, messages, silences }: Known, now: Date): Due[] => {
   const firing = alerts.filter(({ state }) => state === 'firing');
   const open = firing.filter(
-    (alert) => !isSilenced(silences, alert, now) && !isInhibited(routes.inhibit, alert, firing),
+    (alert) => !isMuted(silences, alert, now) && !isInhibited(routes.inhibit, alert, firing),
   );
   const age = (message: Message | undefined): number =>
     message ? now.getTime() - message.at.getTime() : Number.NEGATIVE_INFINITY;
@@ -66,7 +70,6 @@ const dueOfFiring = (routes: Routes, { alerts, messages, silences }: Known, now:
     const receiver = personOf(routes, route.tell, now).id;
     const before = told(receiver);
     if (before.length === 0) return [{ receiver, alert, reason: 'new' }];
-    if (alert.acknowledged) return [];
     const repeatMs = alert.labels['lastro_repeat'] === 'never' ? undefined : route.repeatMs;
     const again = repeatMs !== undefined && age(before.at(-1)) >= repeatMs;
     const repeated: Due[] = again ? [{ receiver, alert, reason: 'again' }] : [];

@@ -115,8 +115,8 @@ export type Jobs = {
   /** Rejects if the job system's own connections cannot reach the database. */
   ping: () => Promise<void>;
   overview: () => Promise<QueueOverview[]>;
-  /** The newest dead jobs. */
-  dead: (limit: number) => Promise<DeadJob[]>;
+  /** The newest dead jobs, of one queue or of all. */
+  dead: (limit: number, queue?: string) => Promise<DeadJob[]>;
   /**
    * Moves dead jobs back to their original queue and returns their number. `repeatable` selects those that
    * Lastro may repeat without being asked.

@@ -172,7 +172,12 @@ export const openJobs = async ({
       await boss.getDb().executeSql('SELECT 1');
     },
     overview: () => queueOverview(boss, queues),
-    dead: (limit) => deadJobs(boss, queues, limit),
+    dead: (limit, queueName) =>
+      deadJobs(
+        boss,
+        queues.filter(({ name }) => name === (queueName ?? name)),
+        limit,
+      ),
     redrive: async (queueName, selection) => {
       const ids = selection === 'repeatable' ? await repeatableJobs(boss, queueName) : selection;
       return ids?.length === 0 ? 0 : boss.redrive(deadLetterOf(queueName), ids ? { ids } : {});
