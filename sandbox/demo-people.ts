@@ -88,6 +88,14 @@ export const demoPeople: readonly DemoPerson[] = [
     clients: [],
   },
   {
+    id: 'elisa.encarregada',
+    name: 'Elisa Fontes',
+    about: 'Encarregada de dados: acompanha as eliminações e as guardas legais, e responde aos titulares.',
+    scopes: ['privacy:read', 'privacy:write'],
+    areas: ['*'],
+    clients: [],
+  },
+  {
     id: 'davi.cliente',
     name: 'Davi Pacheco',
     about: 'Cliente do banco: acompanha e exporta as ordens da própria empresa.',

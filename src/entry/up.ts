@@ -104,7 +104,7 @@ export const up = async ({
       MANDATES_FIRST: config.MANDATES_FIRST ?? config.PARTNERS_URL === undefined,
       // The mandate scopes are added only for the sandbox, because a real issuer may reject scopes that it
       // does not know.
-      PORTAL_SCOPE: `${config.PORTAL_SCOPE}${config.OIDC_ISSUER ? '' : ' orders:contacts mandates:read mandates:write mandates:approve'}`,
+      PORTAL_SCOPE: `${config.PORTAL_SCOPE}${config.OIDC_ISSUER ? '' : ' orders:contacts mandates:read mandates:write mandates:approve privacy:read privacy:write'}`,
       SMTP_URL: config.SMTP_URL ?? addresses?.smtp,
       // The example alert routes name fictitious people, so use them only with the sandbox's mail server,
       // which delivers nothing.

@@ -15,6 +15,7 @@ import { recordAudit } from '../platform/security/audit.ts';
 import type { SigningKeys } from '../platform/security/signing-keys.ts';
 import { openConfiguredStore } from '../platform/store/configured-store.ts';
 import { purposeSchema } from '../reports/reports.ts';
+import { failsWith } from '../shared/schema-violations.ts';
 import { isCpf } from '../shared/wording/check-digits.ts';
 import { plainDocument } from '../shared/written/document.ts';
 import type { DocumentSigner } from '../signed-pdf/signed-pdf.ts';
@@ -33,6 +34,7 @@ import { receiptDocument } from './receipt/document.ts';
 import { findReceipt, listOutcomes, runOutcomeSchema } from './receipt/receipts.ts';
 import { recordDocument } from './record/document.ts';
 import { readProcessingRecord } from './record/record.ts';
+import { addErasureRequestRoutes } from './requests/routes.ts';
 import { addSuppressionRoutes } from './suppressions/routes.ts';
 import { listSuppressions, suppressionSchema } from './suppressions/suppressions.ts';
 
@@ -49,7 +51,10 @@ const cpf = z
   .string()
   .max(20)
   .overwrite(plainDocument)
-  .refine(isCpf, 'expected a valid CPF: eleven digits with valid check digits')
+  .refine(
+    isCpf,
+    failsWith({ code: 'cpf', message: 'expected a valid CPF: eleven digits with valid check digits' }),
+  )
   .describe(cpfAbout);
 
 const pdfResponse = {
@@ -286,6 +291,7 @@ export const privacyRoutes =
     addAccessAnswer(app, deps);
     addAuditSearch(app, deps);
     addRequestList(app, deps);
+    addErasureRequestRoutes(app, deps);
     addSuppressionRoutes(app, deps);
     addReceiptAndRecord(app, deps);
   };

@@ -7,7 +7,7 @@ import { type GaugeDeps, queriedGauge } from '../postgres/queried-gauge.ts';
  * SQL for the places that stored a person after their latest erasure. It leaves out a place where that erasure kept
  * them, and rows that a legal hold or a retention period made it store.
  */
-const storedAgainSql = `
+export const storedAgainSql = `
   SELECT s.reference, s.person_ids, s.ended_at, s.unblocked_at, e.place, e.last_at
   FROM erasure_returns e JOIN suppressions s USING (suppression_id)
     LEFT JOIN LATERAL (

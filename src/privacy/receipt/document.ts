@@ -1,7 +1,6 @@
 import type { Config } from '../../platform/config.ts';
 import { privacyDocuments } from '../../quorum/quorum.ts';
 import { quantity } from '../../shared/wording/formats.ts';
-import type { Section } from '../../signed-pdf/signed-pdf.ts';
 import type { PrivacyDocument } from '../documents.ts';
 import { dynamoDbPlace } from '../unarchived-orders.ts';
 import {
@@ -51,7 +50,8 @@ const sharedWords = [
   'Fim do vínculo dessa pessoa',
 ] as const;
 
-const keptSection = (
+/** Lists what was kept: the record, the ground, and until when. */
+export const keptRows = (
   {
     kept,
     keptOnGrounds = [],
@@ -64,7 +64,7 @@ const keptSection = (
     runs,
   }: Receipt,
   config: Config,
-): Section => {
+): string[][] => {
   const recordText = (place: KeptRecord['place'], id: string | null): string => {
     const contract = place === 'desk' && contracts?.[id ?? ''];
     if (contract) {
@@ -104,28 +104,26 @@ const keptSection = (
   const hasFiles = remaining.some((place) => place.startsWith('store '));
   const hasOthers = !isComplete && records.length + texts.length + mentions.length === 0;
 
-  return {
-    title: 'O que foi mantido',
-    columns: [
-      ['Registro', 0.41],
-      ['Motivo', 0.4],
-      ['Até', 0.19],
-    ],
-    rows: [
-      ...records,
-      ...keptOnGrounds.map(({ table, rows, ground, derivedFrom }) => [
-        `${recordText('lake', table)}: ${rows > 0 ? quantity(rows, 'registro') : 'dados derivados'}`,
-        derivedFrom ? derivedWords(derivedFrom) : ground,
-        'Enquanto durar o motivo',
-      ]),
-      ...texts,
-      ...mentions,
-      ...(hasFiles || hasOthers
-        ? [[hasFiles ? 'Arquivos que citam você' : 'Outros registros que citam você', ...groundWords.pending]]
-        : []),
-    ],
-  };
+  return [
+    ...records,
+    ...keptOnGrounds.map(({ table, rows, ground, derivedFrom }) => [
+      `${recordText('lake', table)}: ${rows > 0 ? quantity(rows, 'registro') : 'dados derivados'}`,
+      derivedFrom ? derivedWords(derivedFrom) : ground,
+      'Enquanto durar o motivo',
+    ]),
+    ...texts,
+    ...mentions,
+    ...(hasFiles || hasOthers
+      ? [[hasFiles ? 'Arquivos que citam você' : 'Outros registros que citam você', ...groundWords.pending]]
+      : []),
+  ];
 };
+
+/** Counts what was erased, by kind of record. */
+export const erasedRows = ({ erased }: Receipt): { what: string; count: number }[] =>
+  Object.entries(erasedWords)
+    .map(([kind, what]) => ({ what, count: erased[kind as keyof typeof erasedWords] }))
+    .filter(({ count }) => count > 0);
 
 const namesakesNote =
   'Há na base analítica registros com o seu nome, mas sem CPF, código nem e-mail. Eles não foram eliminados, pois podem ser de um homônimo. Você pode pedir ao controlador que os verifique.';
@@ -170,10 +168,7 @@ export const receiptDocument = (
   cpf: string | undefined,
   config: Config,
 ): PrivacyDocument => {
-  const erased = Object.entries(erasedWords).flatMap(([kind, words]) => {
-    const count = receipt.erased[kind as keyof typeof erasedWords];
-    return count > 0 ? [[words, count.toLocaleString('pt-BR')]] : [];
-  });
+  const erased = erasedRows(receipt).map(({ what, count }) => [what, count.toLocaleString('pt-BR')]);
   const byTable = Object.entries(receipt.erasedByTable ?? {}).map(([table, rows]) => [
     receipt.descriptions?.[table] ?? table,
     rows.toLocaleString('pt-BR'),
@@ -230,7 +225,15 @@ export const receiptDocument = (
         ],
         rows: byTable,
       },
-      keptSection(receipt, config),
+      {
+        title: 'O que foi mantido',
+        columns: [
+          ['Registro', 0.41],
+          ['Motivo', 0.4],
+          ['Até', 0.19],
+        ],
+        rows: keptRows(receipt, config),
+      },
     ],
   };
 };

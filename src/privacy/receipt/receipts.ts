@@ -125,23 +125,29 @@ const contractsOf = async (db: Db, kept: readonly KeptRecord[]): Promise<[string
 
 /**
  * Returns the receipt with a reference.
- * @param cpf if given, only this person's erasure is returned
- * @throws Problem `not-found`; `conflict` if the reference was used for several people and no CPF is given
+ * @param personIds if not null, only this person's erasure is returned
+ * @throws Problem `not-found`; `conflict` if the reference was used for several people and no person is given
  */
-export const findReceipt = async (journal: Journal, reference: string, cpf?: string): Promise<Receipt> => {
-  const { rows: runs } = await journal.db.query<Omit<ErasureRun, 'reference' | 'holdIds'>>(
+export const readReceipt = async (
+  db: Db,
+  reference: string,
+  personIds: readonly string[] | null,
+): Promise<Receipt> => {
+  const { rows: runs } = await db.query<Omit<ErasureRun, 'reference' | 'holdIds'>>(
     `SELECT person_ids AS "personIds", erased_by AS "erasedBy", erased_at AS "erasedAt", outcome
      FROM erasure_receipts WHERE reference = $1 AND ($2::text[] IS NULL OR person_ids && $2) ORDER BY erased_at`,
-    [reference, cpf === undefined ? null : await idsOfPerson(journal, cpf)],
+    [reference, personIds],
   );
   const last = runs.at(-1);
   if (!last)
     throw new Problem(
       'not-found',
-      `No erasure ${cpf === undefined ? '' : 'of that CPF '}has that reference. If release 0.5.0 or earlier did it, erase again to get a receipt.`,
+      `No erasure ${personIds === null ? '' : 'of that CPF '}has that reference. If release 0.5.0 or earlier did it, erase again to get a receipt.`,
     );
-  if (runs.some(({ personIds }) => !personIds.some((id) => last.personIds.includes(id))))
-    throw new Problem('conflict', 'That reference was used for several people; give the CPF too.');
+  if (runs.some((run) => !run.personIds.some((id) => last.personIds.includes(id))))
+    throw new Problem('conflict', 'That reference was used for several people; give the CPF too.', {
+      members: { reason: 'shared_reference' },
+    });
 
   const erased = { ...last.outcome.erased };
   for (const kind of Object.keys(erased) as (keyof typeof erased)[])
@@ -152,16 +158,16 @@ export const findReceipt = async (journal: Journal, reference: string, cpf?: str
     erasedByTable[table] = (erasedByTable[table] ?? 0) + rows;
 
   const descriptions = runs.flatMap(({ outcome }) => Object.entries(outcome.descriptions ?? {}));
-  const suppressions = await listSuppressions(journal.db, { personIds: last.personIds });
+  const suppressions = await listSuppressions(db, { personIds: last.personIds });
   const blockedAt = suppressions.find((each) => each.blockedAt)?.blockedAt;
   // `sort` puts undefined last, so the result is undefined if any suppression has not ended.
   const suppressionEndedAt = suppressions
     .map(({ endedAt }) => endedAt ?? undefined)
     .sort()
     .at(-1);
-  const { awaitedBuilds: _, ...outcome } = { ...last.outcome, kept: await keptSince(journal.db, last) };
-  const storedAgain = await placesStoredAgain(journal.db, last.personIds);
-  const contracts = await contractsOf(journal.db, outcome.kept);
+  const { awaitedBuilds: _, ...outcome } = { ...last.outcome, kept: await keptSince(db, last) };
+  const storedAgain = await placesStoredAgain(db, last.personIds);
+  const contracts = await contractsOf(db, outcome.kept);
   const keptOut = suppressions
     .flatMap(({ returns }) => returns)
     .filter((each) => ['left_out', 'anonymised'].includes(each.outcome));
@@ -174,7 +180,7 @@ export const findReceipt = async (journal: Journal, reference: string, cpf?: str
     needsAction: needsAction(outcome),
     leftOut: sumOf(keptOut, ({ records }) => records),
     ...outcome,
-    expiring: await expiringCopies(journal.db, last),
+    expiring: await expiringCopies(db, last),
     erased,
     erasedByTable,
     ...(descriptions.length > 0 && { descriptions: Object.fromEntries(descriptions) }),
@@ -184,6 +190,10 @@ export const findReceipt = async (journal: Journal, reference: string, cpf?: str
     ...(contracts.length > 0 && { contracts: Object.fromEntries(contracts) }),
   };
 };
+
+/** Like `readReceipt`, for the person with this CPF, if it is given. */
+export const findReceipt = async (journal: Journal, reference: string, cpf?: string): Promise<Receipt> =>
+  readReceipt(journal.db, reference, cpf === undefined ? null : await idsOfPerson(journal, cpf));
 
 export const runOutcomeSchema = z.object({
   receiptId: z.string().describe("As in the entry's `detail`."),
