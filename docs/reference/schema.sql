@@ -130,6 +130,7 @@ CREATE TABLE alteracoes_mandato (
   owner text,
   contributors text[] NOT NULL DEFAULT '{}'::text[],
   resubmits text,
+  form text,
   PRIMARY KEY (alteracao_id),
   CHECK (situacao = ANY (ARRAY['pending'::text, 'approved'::text, 'rejected'::text]))
 );

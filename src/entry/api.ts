@@ -6,7 +6,7 @@ import { flowRoutes } from '../flows/http.ts';
 import { insightRoutes } from '../insights/http.ts';
 import { lakeRoutes } from '../lake/http.ts';
 import { mandateRoutes } from '../mandates/http.ts';
-import { usesStoredRecords } from '../mandates/mandates.ts';
+import { liveChanges, usesStoredRecords } from '../mandates/mandates.ts';
 import { migrationRoutes } from '../migrate/http.ts';
 import { modelRoutes } from '../models/http.ts';
 import { orderRoutes } from '../orders/http.ts';
@@ -121,7 +121,13 @@ export const startApi = async (parts: Parts): Promise<RunningApi> => {
     await deliveryRoutes({ db, jobs: parts.jobs, clock, sendWebhook: parts.senders.sendWebhook })(app);
     await liveRoutes({
       db,
-      topics: { orders: liveOrders, reports: liveReports, runs: liveRuns, alerts: liveAlerts },
+      topics: {
+        orders: liveOrders,
+        reports: liveReports,
+        runs: liveRuns,
+        alerts: liveAlerts,
+        changes: liveChanges,
+      },
       principalNow: async (request) =>
         authenticate(request.headers.authorization ?? (await authorizationOf(request)), {
           session: request.headers.authorization === undefined,

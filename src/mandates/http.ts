@@ -23,6 +23,7 @@ import { addCompanyListRoute } from './records/company-list.ts';
 import { addPersonPowerRoutes } from './records/person-powers.ts';
 import { addPersonRoutes } from './records/person-routes.ts';
 import { addReferenceRoutes } from './records/reference-routes.ts';
+import { addVersionRoute } from './records/version-routes.ts';
 import { addSheetRoute } from './sheet/routes.ts';
 import { ownsReferenceData, usesStoredRecords } from './source/sources.ts';
 import { addStatementRoute } from './statement/routes.ts';
@@ -40,7 +41,13 @@ import {
   withUploads,
 } from './uploads.ts';
 import { clientDocuments, readCompanyView, type Viewer } from './view/company.ts';
-import { companyViewSchema, documentSchema, readingSchema, searchSchema } from './view/schema.ts';
+import {
+  companyViewSchema,
+  documentSchema,
+  readingSchema,
+  searchSchema,
+  versionQuery,
+} from './view/schema.ts';
 import { searchMandates, searchPending } from './view/search.ts';
 import { readSigners, signersExample, signersQuery, signersSchema } from './view/signers.ts';
 import { withStandings } from './view/standing.ts';
@@ -87,6 +94,7 @@ export const mandateRoutes =
 
     addReading(app, deps);
     addSigners(app, deps);
+    addVersionRoute(app, deps);
     addDocuments(app, deps);
     addCompanyListRoute(app, deps);
     addConversionRoute(app, deps);
@@ -192,6 +200,7 @@ const addReading = (app: App, deps: MandateRoutesDeps): void => {
         querystring: z.strictObject({
           day: day.optional().describe('Show the mandate as of the end of this day.'),
           reading: readingSchema.optional().describe(`${readingSchema.description} Default: \`stored\`.`),
+          version: versionQuery,
         }),
         response: { 200: companyViewSchema.meta({ examples: [companyViewExample] }) },
         operationId: 'getCompanyMandate',

@@ -4,6 +4,7 @@ export { requireCompany, requireStaff } from './access.ts';
 export { assuming, conditionsOf } from './analysis/conditions.ts';
 export type { FindAffectedOrders } from './changes/corrected-orders.ts';
 export { documentExample } from './changes/examples.ts';
+export { liveChanges } from './changes/live.ts';
 export type { InviteAgain } from './changes/new-addresses.ts';
 export {
   mayReadChange,

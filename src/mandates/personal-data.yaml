@@ -16,7 +16,7 @@
     pessoas_mandato: { identity: documento nome email, erased: documento chave nome email telefone palavras, plain: tipo papeis }
     alteracoes_mandato:
       erased: registros chaves
-      redacted: motivo justificativa
+      redacted: motivo justificativa form
       kept: autor decidida_por owner contributors
       plain: alteracao_id situacao documento resubmits
     documentos_mandato: { erased: parte nome, kept: enviado_por, plain: hash_sha256 tipo_midia }

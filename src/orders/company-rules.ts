@@ -41,7 +41,7 @@ export const companyRules = async (
   if (!found?.powers || found.powers === 'unavailable') throw new Error('expected the powers of a company');
   const { idOf } = deps;
   const uses = await readUses(deps.db, facts, { at, idOf });
-  const { context: _, ...input } = companyInput(
+  const { context, ...input } = companyInput(
     { orderKey: '', request, terms, party: found.party, at, settlements: [], uses, idOf },
     found.powers,
     found.operators,
@@ -50,10 +50,11 @@ export const companyRules = async (
   // Drop the flag for an unspecified amount (`openAmount`): no order is being decided here, and the caller
   // supplies the amount.
   const { openAmount: _open, ...act } = input.act;
+  const { groupNames, revocations, deceased } = context ?? {};
   return {
     document: company,
     name: facts.names.get(company) ?? null,
-    input: { ...input, act },
+    input: { ...input, act, context: { groupNames, revocations, deceased } },
     people: found.powers.representatives.map(({ document, name }) => ({ id: idOf(document), name })),
   };
 };

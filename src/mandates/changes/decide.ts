@@ -42,7 +42,8 @@ const decide = async (
 ): Promise<ChangeSummary> => {
   const { id, status, at, note } = decision;
   const { rows } = await tx.query<ChangeRow>(
-    `UPDATE alteracoes_mandato SET situacao = $2, decidida_por = $3, decidida_em = $4, justificativa = $5
+    `UPDATE alteracoes_mandato SET situacao = $2, decidida_por = $3, decidida_em = $4, justificativa = $5,
+       form = CASE WHEN $2 = 'rejected' THEN form END
      WHERE alteracao_id = $1 RETURNING ${summaryColumns}`,
     [id, status, principal.subject, at, note],
   );

@@ -118,4 +118,5 @@ export const changeExample: ChangeView = {
   correctedOrders: { total: 0, items: [], isWhole: true },
   correction: null,
   resubmits: null,
+  resubmittedAs: null,
 };

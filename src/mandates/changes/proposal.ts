@@ -13,7 +13,13 @@ import { withBuiltIn } from '../model/reference-data.ts';
 import { type Entry, type Kind, keyOf, kinds, type Path } from '../model/schema.ts';
 import { listDocuments } from '../store/documents.ts';
 import { keepingRestrictions } from '../store/kept-restrictions.ts';
-import { hashOfContent, keepingFormerHolders, readRecords, readStoredCatalog } from '../store/records.ts';
+import {
+  hashOfContent,
+  keepingFormerHolders,
+  readRecords,
+  readStoredCatalog,
+  readVersionAt,
+} from '../store/records.ts';
 import type { Proposed } from './preview.ts';
 import { rebase } from './rebase.ts';
 import { maxChangeRecords } from './schema.ts';
@@ -30,6 +36,24 @@ export const recordName = (entry: Entry): string => `${entry.kind} ${keyOf(entry
 
 export const invalid = (violations: FieldViolation[]): Problem =>
   new Problem('validation-failed', 'The change is not valid; see violations.', { violations });
+
+/**
+ * Returns the positions of the instruments that end before their own date. Stored ones with those dates are left out,
+ * so that they do not hold up another change, such as a revocation.
+ */
+const endingBeforeIssue = async (db: Db, entry: Entry): Promise<number[]> => {
+  if (entry.kind !== 'companies') return [];
+
+  const reversed = (entry.content.instruments ?? []).flatMap(({ id, from, issued, until }, index) =>
+    !from && issued && until && until < issued ? [{ id, issued, until, index }] : [],
+  );
+  const stored = reversed.length > 0 ? await readVersionAt(db, entry.content.cnpj, null) : null;
+  const isStored = ({ id, issued, until }: (typeof reversed)[number]): boolean =>
+    stored?.content.instruments?.some(
+      (old) => old.id === id && old.issued === issued && old.until === until,
+    ) ?? false;
+  return reversed.filter((one) => !isStored(one)).map(({ index }) => index);
+};
 
 /**
  * Checks proposed records as `apply` does, and returns those that differ from what is stored.
@@ -70,6 +94,8 @@ export const checkProposal = async (
 
     const { entry, notices } = await screenEntry(screening, checked, clock());
     if (!entry) continue;
+    for (const position of await endingBeforeIssue(db, entry))
+      refuse(['instruments', position, 'until'], violation('end_before_issue'));
     if (entries.has(recordName(entry))) refuse([], violation('record_repeated'));
     instructions.set(recordName(entry), instructionsOf(value, checked));
     const complete = isCorrection ? entry : await keepingFormerHolders(db, entry);

@@ -9,7 +9,7 @@ import { type Caller, type ChangeDeps, loadChange } from './changes.ts';
 import { loosenedAreas } from './preview.ts';
 import { checkProposal, invalid, type Proposal, recordName } from './proposal.ts';
 import { findDocument, readChange } from './read-change.ts';
-import type { ChangeView } from './schema.ts';
+import type { ChangeView, ProposalForm } from './schema.ts';
 
 /** Stores a proposed mandate change. */
 
@@ -34,7 +34,12 @@ const authorsOfRejected = async (db: Db, principal: Principal, id: string | unde
 export const proposeChange = async (
   deps: ChangeDeps,
   { principal, requestId }: Caller,
-  proposal: Proposal & { reason: string; document?: string | undefined; resubmits?: string | undefined },
+  proposal: Proposal & {
+    reason: string;
+    document?: string | undefined;
+    resubmits?: string | undefined;
+    form?: ProposalForm | undefined;
+  },
 ): Promise<ChangeView> => {
   const screening = await openScreening(deps);
   const records = await checkProposal({ ...deps, screening }, principal, proposal);
@@ -70,9 +75,16 @@ export const proposeChange = async (
     const at = deps.clock();
     const created = newId('chg', at);
     await tx.query(
-      `INSERT INTO alteracoes_mandato (autor, registros, motivo, documento, alteracao_id, chaves, proposta_em, afrouxa_area, situacao)
-       VALUES ($1, $2, $3, $4, $5, $6, $7, $8, 'pending')`,
-      [...same, created, records.map(recordName), at, loosens],
+      `INSERT INTO alteracoes_mandato (autor, registros, motivo, documento, alteracao_id, chaves, proposta_em, afrouxa_area, form, situacao)
+       VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9, 'pending')`,
+      [
+        ...same,
+        created,
+        records.map(recordName),
+        at,
+        loosens,
+        proposal.form && JSON.stringify(proposal.form),
+      ],
     );
     if (proposal.resubmits)
       await tx.query(

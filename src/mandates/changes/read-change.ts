@@ -10,7 +10,7 @@ import { differencesOf } from './differences.ts';
 import { type Proposed, previewRecords } from './preview.ts';
 import { recordName } from './proposal.ts';
 import { rebase } from './rebase.ts';
-import type { ChangeView, OpenOrders, Preview } from './schema.ts';
+import type { ChangeView, OpenOrders, Preview, ProposalForm } from './schema.ts';
 
 /** Presents one mandate change with its impact. */
 
@@ -60,8 +60,25 @@ export const readOpenOrders = (
     records.filter(({ kind }) => kind === 'companies' || kind === 'people').map(keyOf),
   );
 
+const readForm = async (db: Db, id: string): Promise<ProposalForm | undefined> => {
+  const { rows } = await db.query<{ form: string }>(
+    'SELECT form FROM alteracoes_mandato WHERE alteracao_id = $1 AND form IS NOT NULL',
+    [id],
+  );
+  return rows[0] && JSON.parse(rows[0].form);
+};
+
+const successorOf = async (db: Db, id: string): Promise<string | null> => {
+  const { rows } = await db.query<{ id: string | null }>(
+    'SELECT max(alteracao_id) AS id FROM alteracoes_mandato WHERE resubmits = $1',
+    [id],
+  );
+  return rows[0]?.id ?? null;
+};
+
 const correctionOf = async (
   db: Db,
+  id: string,
   [record, another]: readonly Proposed[],
   [preview]: readonly Preview[],
 ): Promise<ChangeView['correction']> => {
@@ -69,9 +86,10 @@ const correctionOf = async (
 
   const [current] = await readRecords(db, [{ kind: record.kind, key: keyOf(record) }]);
   const version = current?.version ?? 0;
+  const form = await readForm(db, id);
   return current && version !== record.basedOn
-    ? { version, ...reapply(current.content, preview.differences) }
-    : { version, content: record.content, skipped: 0 };
+    ? { version, form, ...reapply(current.content, preview.differences) }
+    : { version, form, content: record.content, skipped: 0 };
 };
 
 /**
@@ -101,7 +119,8 @@ export const readChange = async (deps: ChangeDeps, principal: Principal, id: str
     resubmits: await comparedWithRejected(db, records, resubmits),
     names: await readKeyNames(db),
     records: previews,
-    correction: summary.status === 'rejected' ? await correctionOf(db, records, previews) : null,
+    correction: summary.status === 'rejected' ? await correctionOf(db, id, records, previews) : null,
+    resubmittedAs: summary.status === 'rejected' ? await successorOf(db, id) : null,
     openOrders: await readOpenOrders(deps, principal, pending),
   };
 };

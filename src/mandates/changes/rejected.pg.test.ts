@@ -60,3 +60,46 @@ it('the correction of a rejected change keeps a revocation that was stored after
     skipped: 0,
   });
 });
+
+const read = async <Body>(path: string): Promise<Body> =>
+  (await desk.call<Body>('GET', path, { as: author })).body;
+
+it('a rejected change returns its form, and names the change that corrects it', async () => {
+  const form = { kind: 'procuracao', content: { name: 'Rita' } };
+  const post = async (more: object): Promise<string> => {
+    const body = { records: { companies: [company(5)] }, reason: 'Procuração.', ...more };
+    return (await desk.call<ChangeView>('POST', changes, { as: author, body })).body.id;
+  };
+  const id = await post({ form });
+  await reject(id);
+  expect(await read(`${changes}/${id}`)).toMatchObject({ correction: { form }, resubmittedAs: null });
+
+  const successor = await post({ resubmits: id });
+  expect(await read(`${changes}/${id}`)).toMatchObject({ resubmittedAs: successor });
+});
+
+it('refuses an instrument that ends before its own date, at the field', async () => {
+  const instruments = [{ id: 'pr', kind: 'procuracao', issued: '2026-03-01', until: '2025-03-01' }];
+  const body = { records: { companies: [company(6, { instruments })] }, reason: 'Procuração.' };
+
+  expect((await desk.call('POST', changes, { as: author, body })).body).toMatchObject({
+    violations: [{ pointer: '/records/companies/0/instruments/0/until', code: 'end_before_issue' }],
+  });
+});
+
+it('lists what each version of one day changed, and opens each of them', async () => {
+  for (const people of [[ana], [ana, bia], [ana, bia, caio]]) {
+    await desk.apply({ companies: [company(7, { people })] });
+  }
+  const path = `/v1/mandates/companies/${cnpjNumber(7)}`;
+
+  expect(await read(`${path}/versions?limit=2`)).toMatchObject({
+    items: [
+      { version: 3, differences: [{ section: 'people', before: null, after: { name: caio.name } }] },
+      { version: 2, differences: [{ section: 'people', before: null, after: { name: bia.name } }] },
+    ],
+    next: 2,
+  });
+  expect(await read(`${path}?version=2`)).toMatchObject({ version: 2, record: { people: [ana, bia] } });
+  expect(await read(`${path}?version=4`)).toMatchObject({ status: 404 });
+});

@@ -1,16 +1,18 @@
 import type { FastifyRequest } from 'fastify';
+import type { Pool } from 'pg';
 import { z } from 'zod';
 import type { App } from '../../platform/http/app.ts';
 import { operationsOf } from '../../platform/http/operation.ts';
 import { Problem } from '../../platform/http/problem.ts';
 import { principalOf } from '../../platform/http/server.ts';
 import { storableText } from '../../platform/http/text-schema.ts';
-import type { Db } from '../../platform/postgres/pool.ts';
+import { basedOnSchema, requireVersion, versionOf, versionSchema } from '../../platform/http/versions.ts';
+import { type Db, transaction } from '../../platform/postgres/pool.ts';
 import { requireStaff } from '../access.ts';
 
 /** Unsent forms of the portal. Only its author sees a draft, and the server does not interpret its content. */
 
-type Deps = { db: Db; clock: () => Date };
+type Deps = { db: Pool; clock: () => Date };
 
 const operation = operationsOf('mandates');
 const maxDrafts = 100;
@@ -33,11 +35,21 @@ const summary = z.object({
   savedAt: z.string(),
   isRedacted: z.boolean().describe("An erasure has replaced a person's data in it since it was saved."),
 });
-const named = z.object({ name: z.string() }).meta({ examples: [{ name: 'empresa-nova' }] });
+const named = z
+  .object({ name: z.string(), version: versionSchema })
+  .meta({ examples: [{ name: 'empresa-nova', version: versionOf(null) }] });
 
 const ownerOf = (request: FastifyRequest): string => {
   requireStaff(principalOf(request));
   return principalOf(request).subject;
+};
+
+const readContent = async (db: Db, owner: string, name: string): Promise<Record<string, unknown> | null> => {
+  const { rows } = await db.query<{ content: string }>(
+    'SELECT content FROM mandate_drafts WHERE owner = $1 AND name = $2',
+    [owner, name],
+  );
+  return rows[0] ? JSON.parse(rows[0].content) : null;
 };
 
 export const removeOldDrafts = async (db: Db, now: Date): Promise<void> => {
@@ -75,17 +87,18 @@ const addReading = (app: App, { db }: Deps): void => {
     '/v1/mandates/drafts/:name',
     operation('mandates:write', {
       params,
-      response: { 200: z.object({ content: content.nullable() }).meta({ examples: [{ content: null }] }) },
+      response: {
+        200: z
+          .object({ content: content.nullable(), version: versionSchema })
+          .meta({ examples: [{ content: null, version: versionOf(null) }] }),
+      },
       operationId: 'getMandateDraft',
       summary: "Get one of the caller's drafts",
       description: '`content` is null if there is none.',
     }),
     async (request) => {
-      const { rows } = await db.query<{ content: string }>(
-        'SELECT content FROM mandate_drafts WHERE owner = $1 AND name = $2',
-        [ownerOf(request), request.params.name],
-      );
-      return { content: rows[0] ? JSON.parse(rows[0].content) : null };
+      const stored = await readContent(db, ownerOf(request), request.params.name);
+      return { content: stored, version: versionOf(stored) };
     },
   );
 };
@@ -98,7 +111,7 @@ const addWriting = (app: App, { db, clock }: Deps): void => {
       ...operation('mandates:write', {
         params,
         body: z
-          .strictObject({ ...form, content })
+          .strictObject({ ...form, content, basedOn: basedOnSchema })
           .meta({ examples: [{ title: 'Nova empresa', page: '/portal/empresas/nova', content: {} }] }),
         response: { 200: named },
         problems: ['conflict'],
@@ -109,16 +122,23 @@ const addWriting = (app: App, { db, clock }: Deps): void => {
     },
     async (request) => {
       const { name } = request.params;
-      const { title, page } = request.body;
+      const { title, page, content: edited, basedOn } = request.body;
+      const owner = ownerOf(request);
 
-      const { rowCount } = await db.query(
-        `INSERT INTO mandate_drafts (owner, name, title, page, content, saved_at) SELECT $1, $2, $3, $4, $5, $6
-         WHERE (SELECT count(*) FROM mandate_drafts WHERE owner = $1 AND name <> $2) < ${maxDrafts}
-         ON CONFLICT (owner, name) DO UPDATE SET title = $3, page = $4, content = $5, saved_at = $6`,
-        [ownerOf(request), name, title, page, JSON.stringify(request.body.content), clock()],
-      );
-      if (rowCount === 0) throw new Problem('conflict', `You have ${maxDrafts} drafts. Send or discard one.`);
-      return { name };
+      await transaction(db, async (tx) => {
+        await tx.query("SELECT pg_advisory_xact_lock(hashtextextended('drafts of ' || $1, 0))", [owner]);
+        requireVersion(basedOn, { stored: await readContent(tx, owner, name), edited });
+
+        const { rowCount } = await tx.query(
+          `INSERT INTO mandate_drafts (owner, name, title, page, content, saved_at) SELECT $1, $2, $3, $4, $5, $6
+           WHERE (SELECT count(*) FROM mandate_drafts WHERE owner = $1 AND name <> $2) < ${maxDrafts}
+           ON CONFLICT (owner, name) DO UPDATE SET title = $3, page = $4, content = $5, saved_at = $6`,
+          [owner, name, title, page, JSON.stringify(edited), clock()],
+        );
+        if (rowCount === 0)
+          throw new Problem('conflict', `You have ${maxDrafts} drafts. Send or discard one.`);
+      });
+      return { name, version: versionOf(edited) };
     },
   );
 
@@ -133,7 +153,7 @@ const addWriting = (app: App, { db, clock }: Deps): void => {
     async (request) => {
       const { name } = request.params;
       await db.query('DELETE FROM mandate_drafts WHERE owner = $1 AND name = $2', [ownerOf(request), name]);
-      return { name };
+      return { name, version: versionOf(null) };
     },
   );
 };

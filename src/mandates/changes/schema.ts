@@ -22,6 +22,16 @@ export const recordsSchema = z
   .partial()
   .meta({ title: 'MandateRecords' });
 
+export const formSchema = z
+  .strictObject({
+    kind: z.string().max(40),
+    item: z.string().max(200).optional(),
+    content: z.record(z.string(), z.unknown()).optional(),
+  })
+  .meta({ title: 'ProposalForm' });
+
+export type ProposalForm = z.output<typeof formSchema>;
+
 export const proposalFields = {
   isCorrection: z
     .boolean()
@@ -48,13 +58,18 @@ export const proposalFields = {
   resubmits: text(64)
     .optional()
     .describe('The rejected change that this one corrects. Its authors cannot approve this one.'),
+  form: formSchema
+    .optional()
+    .describe(
+      "The portal's form and its state, which the server does not interpret. A rejected change returns it.",
+    ),
   reason: text(4_000).min(5),
   document: documentReference.optional().describe('A previously uploaded document of one of the companies.'),
 };
 
 const item = z.record(z.string(), z.unknown());
 
-const differences = z.array(
+export const differences = z.array(
   z.object({ section: z.string().nullable(), before: item.nullable(), after: item.nullable() }),
 );
 
@@ -300,10 +315,15 @@ export const changeSchema = z
       .object({ id: z.string(), decidedBy: actor.nullable(), note: z.string().nullable(), differences })
       .nullable()
       .describe('The rejected change that this one corrects, and what differs from it.'),
+    resubmittedAs: z
+      .string()
+      .nullable()
+      .describe('For a rejected change: the latest change that corrects it.'),
     correction: z
       .object({
         version: z.int().describe("The record's current version, for `basedOn`."),
         content: item,
+        form: formSchema.optional(),
         skipped: z.int().describe('Differences left out, because their field or entry has changed since.'),
       })
       .nullable()

@@ -132,7 +132,7 @@ it('a draft is seen only by its author, and erasing a person replaces only them 
   await save('b', { cpf: cpfNumber(78) });
 
   expect([await names(clerk), await names(colleague)]).toEqual([['a', 'b'], []]);
-  expect(await get('/mandates/drafts/b', colleague)).toEqual({ content: null });
+  expect(await get('/mandates/drafts/b', colleague)).toMatchObject({ content: null });
 
   await save(`revogar-${cpfNumber(77)}`, {});
   await desk.tick();
@@ -145,7 +145,7 @@ it('a draft is seen only by its author, and erasing a person replaces only them 
     { id: 'a', change: 'redacted' },
     { id: 'revogar-00000000001', change: 'deleted' },
   ]);
-  expect(await get('/mandates/drafts/a', clerk)).toEqual({ content: { cpf: '000.000.000-01' } });
+  expect(await get('/mandates/drafts/a', clerk)).toMatchObject({ content: { cpf: '000.000.000-01' } });
   expect(await get('/mandates/drafts', clerk)).toMatchObject({
     items: [{ isRedacted: true }, { isRedacted: false }],
   });

@@ -1,8 +1,8 @@
 import { hash } from 'node:crypto';
 import { type Db, prepared } from '../../platform/postgres/pool.ts';
+import { erasureReason } from '../../shared/wording/erased-seat.ts';
 import { type Edit, type EditedVersion, editsIn } from '../model/doubts/edits.ts';
 import type { Versioned } from '../model/holdings.ts';
-import { erasureReason } from '../store/history.ts';
 import { readHoldings, readOwnOrHeadOffice } from '../store/records.ts';
 import type { Party } from './open-doubts.ts';
 

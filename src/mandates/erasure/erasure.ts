@@ -9,11 +9,10 @@ import {
 import { recordAudit } from '../../platform/security/audit.ts';
 import { newId } from '../../shared/ids.ts';
 import { isCpf } from '../../shared/wording/check-digits.ts';
-import { erasedName, erasedSeat } from '../../shared/wording/erased-seat.ts';
+import { erasedName, erasedSeat, erasureReason } from '../../shared/wording/erased-seat.ts';
 import { bindsCopies } from '../model/branches.ts';
 import { grantsIn, withGrants } from '../model/individuals/attorneys.ts';
 import type { Company, Entry } from '../model/schema.ts';
-import { erasureReason } from '../store/history.ts';
 import { activate, lockMandates, rowOf } from '../store/records.ts';
 import {
   type CitedDocument,
@@ -327,11 +326,11 @@ const eraseFromChanges = async (
 ): Promise<void> => {
   for (const { id, registros } of changes) {
     await tx.query(
-      `UPDATE alteracoes_mandato SET registros = $2, chaves = array_replace(chaves, 'people ' || $3, 'people ' || $4),
+      `UPDATE alteracoes_mandato SET registros = $2, form = NULL, chaves = array_replace(chaves, 'people ' || $3, 'people ' || $4),
          situacao = replace(situacao, 'pending', 'rejected'), decidida_por = coalesce(decidida_por, $5),
          justificativa = CASE situacao WHEN 'pending' THEN $7 ELSE justificativa END, decidida_em = coalesce(decidida_em, $6)
        WHERE alteracao_id = $1`,
-      [id, redacted(registros, cpf, placeholder), cpf, placeholder, by, at, `Erasure ${reference}`],
+      [id, redacted(registros, cpf, placeholder), cpf, placeholder, by, at, `${erasureReason} ${reference}`],
     );
   }
 };

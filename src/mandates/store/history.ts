@@ -1,5 +1,5 @@
 import type { Db } from '../../platform/postgres/pool.ts';
-import { isErasedSeat } from '../../shared/wording/erased-seat.ts';
+import { erasureReason, isErasedSeat } from '../../shared/wording/erased-seat.ts';
 import { withPastDoubts } from '../model/doubts/past-readings.ts';
 import type { Versioned } from '../model/holdings.ts';
 import type { Company, Content, Kind, Person, Representative } from '../model/schema.ts';
@@ -29,9 +29,6 @@ type Version<K extends Kind> = {
   isLater: boolean;
   isErasure?: boolean | null;
 };
-
-/** How the reason of the version that an erasure stores begins. */
-export const erasureReason = 'Erasure';
 
 /**
  * Returns the terms that were on record when their holder was erased. If a later version lacks one, that does not show

@@ -23,10 +23,10 @@ import { readStoredAnswers } from '../store/answers.ts';
 import { listDocuments, type StoredDocument } from '../store/documents.ts';
 import { readStoredCatalog } from '../store/records.ts';
 import { endsOf, ruleName, statesOf, subjectOf } from './ends.ts';
-import { momentOf, type Records, readRecordsAt } from './reading.ts';
+import { type AskedMoment, findMoment, type Records, readRecordsAt } from './reading.ts';
 import { renewalsOf } from './renewals.ts';
 import { rulebookOf } from './rulebook.ts';
-import type { CompanyView, Reading } from './schema.ts';
+import type { CompanyView } from './schema.ts';
 
 /**
  * The viewer's permissions. `areas` lists the bank departments whose orders are visible: null means all, and
@@ -99,28 +99,25 @@ export const statesWithDoubts = ({ stored, own }: Records, at: Date): CompanyVie
 };
 
 /**
- * Returns a company's mandate now or at the end of `day`, or null if there is none. `reading` selects the
+ * Returns a company's mandate now or at the end of `day`, or in one `version`, or null if there is none. `reading` selects the
  * version that was stored on that day (`stored`), or that version corrected by the start, end and revocation
  * dates entered since (`known`).
  */
 export const readCompanyView = async (
   { db, clock, caller = '' }: { db: Pool; clock: () => Date; caller?: string },
   cnpj: string,
-  {
-    day,
-    reading = 'stored',
-    viewer,
-  }: { day?: string | undefined; reading?: Reading | undefined; viewer: Viewer },
+  { viewer, ...asked }: AskedMoment & { viewer: Viewer },
 ): Promise<CompanyView | null> => {
-  const moment = momentOf(clock(), day, reading);
-  const { at, isToday } = moment;
-  const records = await readRecordsAt(db, cnpj, moment);
-  if (!records) return null;
+  const moment = await findMoment(db, cnpj, asked, clock());
+  const records = moment && (await readRecordsAt(db, cnpj, moment));
+  if (!moment || !records) return null;
+
+  const { at, isToday, reading } = moment;
   const own = records.stored;
   const [names, documents, history, pendingChanges, orders, kept] = await Promise.all([
     readKeyNames(db),
     listDocuments(db, cnpj),
-    readHistory(db, cnpj),
+    readHistory(db, cnpj, viewer),
     viewer.isClient ? [] : readPending(db, cnpj),
     readOrders(db, cnpj, viewer.areas),
     viewer.isClient || !isToday ? [] : readStoredAnswers(db, { party: cnpj, at }),
@@ -158,9 +155,7 @@ export const readCompanyView = async (
       ];
     }),
     documents: viewer.isClient ? clientDocuments(own.content, documents) : documents,
-    history: viewer.isClient
-      ? history.map((one) => ({ ...one, author: null, approver: null, reason: null, document: null }))
-      : history,
+    history,
     pendingChanges,
     orders,
   };
@@ -269,14 +264,23 @@ export const actorSql = (column: string): string =>
   `CASE WHEN ${column} IS NOT NULL THEN json_build_object('id', ${column},
      'name', (SELECT nome FROM usuarios_portal WHERE usuario_id = ${column})) END`;
 
-const readHistory = async (db: Db, cnpj: string): Promise<CompanyView['history']> => {
+/** Returns a company's versions below the number `before`, newest first. A client is not told who changed it, or why. */
+export const readHistory = async (
+  db: Db,
+  cnpj: string,
+  { isClient, before, limit = 100 }: { isClient: boolean; before?: number | undefined; limit?: number },
+): Promise<CompanyView['history']> => {
   const { rows } = await db.query<Omit<CompanyView['history'][number], 'since'> & { since: Date }>(
     `SELECT versao AS version, vigente_desde AS since, ${actorSql('autor')} AS author, ${actorSql('aprovador')} AS approver,
-       motivo AS reason, documento AS document, apagado_em IS NOT NULL AS "isErased", correcao AS "isCorrection"
-     FROM versoes_mandato WHERE tipo = 'companies' AND chave = $1 ORDER BY versao DESC LIMIT 100`,
-    [cnpj],
+       motivo AS reason, documento AS document, apagado_em IS NOT NULL AS "isErased", correcao AS "isCorrection",
+       (SELECT alteracao_id FROM alteracoes_mandato a WHERE a.alteracao_id = v.alteracao_id) AS "changeId"
+     FROM versoes_mandato v WHERE tipo = 'companies' AND chave = $1 AND coalesce(versao < $2, true)
+     ORDER BY versao DESC LIMIT $3`,
+    [cnpj, before, limit],
   );
-  return rows.map((row) => ({ ...row, since: row.since.toISOString() }));
+
+  const withheld = { author: null, approver: null, reason: null, document: null, changeId: null };
+  return rows.map((row) => ({ ...row, since: row.since.toISOString(), ...(isClient && withheld) }));
 };
 
 const readPending = async (db: Db, cnpj: string): Promise<string[]> => {

@@ -18,12 +18,40 @@ import type { Reading } from './schema.ts';
  * The instant at which a mandate is shown when a user asks for a day: the end of that day, or now if it is
  * today.
  */
-export type Moment = { at: Date; isToday: boolean; reading: Reading };
+export type Moment = {
+  at: Date;
+  isToday: boolean;
+  reading: Reading;
+  /** The version of the company that was asked for. It decides instead of `at`, which two versions may share. */
+  version?: number;
+};
 
 export const momentOf = (now: Date, day: string | undefined, reading: Reading): Moment =>
   day === undefined || day === dayInBrazil(now)
     ? { at: now, isToday: true, reading }
     : { at: new Date(Date.parse(endOfDay(day)) - 1), isToday: false, reading };
+
+export type AskedMoment = {
+  day?: string | undefined;
+  reading?: Reading | undefined;
+  version?: number | undefined;
+};
+
+/** Returns the moment of a day, or that at which a version was stored. Returns null if there is no such version. */
+export const findMoment = async (
+  db: Pool,
+  cnpj: string,
+  { day, reading = 'stored', version }: AskedMoment,
+  now: Date,
+): Promise<Moment | null> => {
+  if (version === undefined) return momentOf(now, day, reading);
+
+  const { rows } = await db.query<{ at: Date }>(
+    `SELECT vigente_desde AS at FROM versoes_mandato WHERE tipo = 'companies' AND chave = $1 AND versao = $2`,
+    [cnpj, version],
+  );
+  return rows[0] ? { at: rows[0].at, isToday: false, reading: 'stored', version } : null;
+};
 
 /** The records that say who signs for a company at a moment. */
 export type Records = {
@@ -111,7 +139,8 @@ export const readRecordsAt = async (db: Pool, cnpj: string, moment: Moment): Pro
   let isBeforeRecord = false;
   const read = async (key: string): Promise<Versioned | null> => {
     if (moment.isToday) return readRecord(db, 'companies', key);
-    if (moment.reading === 'stored') return readVersionAt(db, key, moment.at);
+    if (moment.reading === 'stored')
+      return readVersionAt(db, key, moment.at, key === cnpj ? moment.version : undefined);
     const known = await readCompanyAsKnown(db, key, moment.at);
     isBeforeRecord ||= known?.isBeforeRecord ?? false;
     return known;

@@ -110,6 +110,24 @@ const rulebook = z
 
 export type Rulebook = z.output<typeof rulebook>;
 
+export const versionNumber = z.coerce.number().int().min(1).max(2_147_483_647);
+
+export const versionQuery = versionNumber
+  .optional()
+  .describe('Show this version as it stood when it was stored, instead of a `day`.');
+
+export const historyEntrySchema = z.object({
+  version: z.int(),
+  since: instant,
+  author: actor.nullable(),
+  approver: actor.nullable(),
+  reason: z.string().nullable(),
+  document: z.string().nullable(),
+  changeId: z.string().nullable().describe('The approved change, if the version came from one.'),
+  isErased: z.boolean(),
+  isCorrection: z.boolean(),
+});
+
 export const companyViewSchema = z
   .object({
     version: z.int(),
@@ -158,18 +176,7 @@ export const companyViewSchema = z
       }),
     ),
     documents: z.array(documentSchema),
-    history: z.array(
-      z.object({
-        version: z.int(),
-        since: instant,
-        author: actor.nullable(),
-        approver: actor.nullable(),
-        reason: z.string().nullable(),
-        document: z.string().nullable(),
-        isErased: z.boolean(),
-        isCorrection: z.boolean(),
-      }),
-    ),
+    history: z.array(historyEntrySchema).describe('The latest 100 versions, newest first.'),
     pendingChanges: z.array(z.string()),
     orders: z.array(
       z.object({

@@ -15,8 +15,8 @@ import { withBuiltIn } from '../model/reference-data.ts';
 import type { Company } from '../model/schema.ts';
 import { readStoredCatalog } from '../store/records.ts';
 import { namesOf, tooSlow } from './company.ts';
-import { momentOf, readRecordsAt } from './reading.ts';
-import { mergedRow, readingSchema } from './schema.ts';
+import { findMoment, readRecordsAt } from './reading.ts';
+import { mergedRow, readingSchema, versionQuery } from './schema.ts';
 import { sourcesOf, sourcesSchema } from './signer-sources.ts';
 
 export const signersQuery = z.strictObject({
@@ -28,6 +28,7 @@ export const signersQuery = z.strictObject({
     .describe('The company also mortgages its own property for this debt.'),
   day: day.optional(),
   reading: readingSchema.optional(),
+  version: versionQuery,
 });
 
 export const signersSchema = mergedRow.pick({ outcome: true, combinations: true, subjectTo: true }).extend({
@@ -87,9 +88,9 @@ export const readSigners = async (
   cnpj: string,
   asked: z.output<typeof signersQuery>,
 ): Promise<Signers | null> => {
-  const moment = momentOf(clock(), asked.day, asked.reading ?? 'stored');
-  const records = await readRecordsAt(db, cnpj, moment);
-  if (!records) return null;
+  const moment = await findMoment(db, cnpj, asked, clock());
+  const records = moment && (await readRecordsAt(db, cnpj, moment));
+  if (!moment || !records) return null;
 
   const catalog = withBuiltIn(await readStoredCatalog(db));
   const powers = withPowersUsed(records.own, catalog.powers);

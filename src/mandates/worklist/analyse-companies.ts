@@ -12,7 +12,7 @@ import { mandateAsWritten } from '../model/powers.ts';
 import { caseOf, openIds } from '../model/quorum-case.ts';
 import { catalogInForce } from '../source/stored-partners.ts';
 import { overviewOf } from '../view/company.ts';
-import { type End, endsOf, restrictionStartsOf } from '../view/ends.ts';
+import { type End, endsOf, restrictionStartsOf, statesOf } from '../view/ends.ts';
 import { momentOf, type Records, readRecordsAt } from '../view/reading.ts';
 import { renewalsOf } from '../view/renewals.ts';
 import { questionsOf, readingRef } from './questions.ts';
@@ -62,12 +62,15 @@ const findLosses = async (
 };
 
 /**
- * Returns a work list item if a suspension or a death leaves nobody to sign. These events have no date, so the expiry
- * checks miss them.
+ * Returns a work list item if a suspension, a death or a past revocation leaves nobody to sign. The expiry checks look
+ * only at dates ahead, and so miss them.
  */
 const currentLosses = async ({ onFailure }: AnalysisDeps, records: Records, now: Date): Promise<Item[]> => {
   const hasAbsence = [records.own, ...records.holdings.values()].some(
-    ({ content, deceased = [] }) => deceased.length > 0 || content.people?.some(({ suspended }) => suspended),
+    ({ content, deceased = [] }) =>
+      deceased.length > 0 ||
+      content.people?.some(({ suspended }) => suspended) ||
+      statesOf(content, now).people.some(({ state }) => state === 'revoked'),
   );
   if (!hasAbsence) return [];
 

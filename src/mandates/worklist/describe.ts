@@ -85,7 +85,7 @@ const whatOf = ({ kind, ref }: ItemRow, company: Company | undefined, detail: st
     }[kind];
   }
   if (kind === 'quorum' && ref === 'now')
-    return 'Ninguém pode assinar hoje: há suspensão ou falecimento na empresa, ou em outra que a representa';
+    return 'Ninguém pode assinar hoje: há revogação, suspensão ou falecimento na empresa, ou em outra que a representa';
   return detail ? `${kindWords[kind]}: ${detail}` : kindWords[kind];
 };
 

@@ -6,6 +6,7 @@ import type { Principal } from '../../platform/http/auth.ts';
 import { operationsOf } from '../../platform/http/operation.ts';
 import { Problem } from '../../platform/http/problem.ts';
 import { principalOf } from '../../platform/http/server.ts';
+import { requireVersion, versionOf } from '../../platform/http/versions.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { requireStaff } from '../access.ts';
@@ -17,6 +18,7 @@ import {
   lists,
   newSubscriptionSchema,
   periodSchema,
+  type Subscription,
   subscriptionSchema,
   workListSchema,
 } from './schema.ts';
@@ -95,10 +97,11 @@ export const addWorkListRoutes = (app: App, deps: Deps): void => {
 
 const addSubscriptionRoutes = (app: App, { db, clock, sendsMail }: Deps): void => {
   const response = { 200: subscriptionSchema };
-  const stateOf = async (request: FastifyRequest) => ({
-    sendsMail,
-    subscription: await readSubscription(db, staffOf(request)),
-  });
+  const choicesOf = (stored: Subscription | null) => stored && { email: stored.email, days: stored.days };
+  const stateOf = async (request: FastifyRequest) => {
+    const subscription = await readSubscription(db, staffOf(request));
+    return { sendsMail, subscription, version: versionOf(choicesOf(subscription)) };
+  };
   app.get(
     `${path}/subscription`,
     operation('mandates:read', {
@@ -122,8 +125,14 @@ const addSubscriptionRoutes = (app: App, { db, clock, sendsMail }: Deps): void =
     async (request) => {
       const principal = staffOf(request);
       if (!sendsMail) throw new Problem('conflict', 'E-mail is not configured: SMTP_URL is not set.');
+      const { basedOn, ...edited } = request.body;
+
       await transaction(db, async (tx) => {
-        await subscribe(tx, principal, { ...request.body, now: clock() });
+        await tx.query("SELECT pg_advisory_xact_lock(hashtextextended('subscription of ' || $1, 0))", [
+          principal.subject,
+        ]);
+        requireVersion(basedOn, { stored: choicesOf(await readSubscription(tx, principal)), edited });
+        await subscribe(tx, principal, { ...edited, now: clock() });
         await audit({ db: tx, clock }, request, 'mandate.subscribe', 'worklist', { days: request.body.days });
       });
       return stateOf(request);

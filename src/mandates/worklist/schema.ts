@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { basedOnSchema, versionSchema } from '../../platform/http/versions.ts';
 import { isLocalDate } from '../../shared/local-days.ts';
 import { failsWith } from '../../shared/schema-violations.ts';
 import { violation } from '../../shared/wording/violations/violations.ts';
@@ -103,18 +104,24 @@ export const newSubscriptionSchema = z
   .strictObject({
     email: z.email(failsWith(violation('email'))).max(254),
     days: z.literal([30, 60, 90]).default(30),
+    basedOn: basedOnSchema,
   })
   .meta({ examples: [{ email: 'ana@banco.example', days: 30 }] });
 
 export const subscriptionSchema = z
   .object({
     sendsMail: z.boolean().describe('Whether this installation sends e-mail.'),
+    version: versionSchema,
     subscription: z.object({ email: z.string(), days: z.int(), until: z.iso.date() }).nullable(),
   })
   .meta({
     title: 'WorkListSubscription',
     examples: [
-      { sendsMail: true, subscription: { email: 'ana@banco.example', days: 30, until: '2027-11-22' } },
+      {
+        sendsMail: true,
+        version: '5d41402abc4b2a76',
+        subscription: { email: 'ana@banco.example', days: 30, until: '2027-11-22' },
+      },
     ],
   });
 

@@ -315,3 +315,11 @@ it('an expiry does not promise a quorum if a death has left nobody to sign', asy
     true,
   ]);
 });
+
+it('lists a company whose only director was revoked some days ago', async () => {
+  const director = person(92, 'Nair Brito', { revokedAt: later(-4).toISOString() });
+  await desk.apply({ companies: [company(92, 'Olaria', [director])] });
+  await analyse();
+
+  expect(await losers(30)).toContain('Olaria');
+});

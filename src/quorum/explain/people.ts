@@ -1,19 +1,21 @@
 import { groupBy } from '../../shared/group-by.ts';
 import type { QuorumOutput } from '../contract.ts';
 import { rulesInPlay, withGroups } from '../engine/eligibility/in-play.ts';
-import { compareTexts, ruleApplies } from '../engine/rule-scope.ts';
-import type { Facts, Section } from './facts.ts';
+import { compareTexts, isForAct, ruleApplies } from '../engine/rule-scope.ts';
 import {
   amountText,
   bullet,
   endOf,
+  type Facts,
   isDeceased,
+  membershipOf,
   nested,
   printable,
   reservationOf,
   returnOf,
   revocationText,
   revokedText,
+  type Section,
   sentence,
 } from './facts.ts';
 import { namesIn } from './named-ids.ts';
@@ -143,10 +145,24 @@ export const lostPowers = (facts: Facts, rows: RowWording, person: string): stri
 export type ExplainedPerson = { groups: string[]; impediments: string[] };
 
 /**
+ * Returns the membership under which a person signs instead of an impaired one: another in force, in a role of the same
+ * name, as after the renewal of a power of attorney.
+ */
+const usedInstead = (facts: Facts, { group, person }: Membership, impaired: readonly Membership[]) =>
+  [...groupsAsked(facts)]
+    .filter((id) => facts.group(id) === facts.group(group) && !impaired.some((one) => one.group === id))
+    .map((id) => membershipOf(facts, id, person))
+    .find((member) => member !== undefined);
+
+/**
  * Returns each person's groups and obstacles to signing (impediments), by person id, for display in table
  * rows.
  */
-export const explainedPeople = (facts: Facts, rows: RowWording): Record<string, ExplainedPerson> => {
+export const explainedPeople = (
+  facts: Facts,
+  rows: RowWording,
+  signers: ReadonlySet<string> = new Set(),
+): Record<string, ExplainedPerson> => {
   const { words, input } = facts;
   const reservation = (owner: { person: string; group?: string }, index: number): string => {
     const found = reservationOf(facts, owner, index);
@@ -161,6 +177,26 @@ export const explainedPeople = (facts: Facts, rows: RowWording): Record<string, 
   for (const { id, members } of facts.input.groups)
     for (const person of new Set(members.map((member) => member.person)))
       groups.set(person, [...(groups.get(person) ?? []), printable(id)]);
+
+  const ofMembership = (membership: Membership): string[] => {
+    const { group, person, reasons } = membership;
+    const used = signers.has(person) && usedInstead(facts, membership, impaired.get(person) ?? []);
+    if (used) {
+      return (used.reservations ?? [])
+        .filter((one) => one.kind === 'value_limit' && isForAct(one, input.act))
+        .map((limit) => rows.reservation(words, limit, { at: input.at, isAttorney: true }));
+    }
+
+    return reasons.map((reason) =>
+      'reservation' in reason
+        ? reservation({ person, group }, reason.reservation)
+        : sentence(
+            absenceText(facts, { group, person }, reason.code) ??
+              rows.term[reason.code](facts.group(group), endOf(facts, group, person)),
+          ),
+    );
+  };
+
   return Object.fromEntries(
     facts.output.people.map(({ id, reasons }) => [
       id,
@@ -174,16 +210,7 @@ export const explainedPeople = (facts: Facts, rows: RowWording): Record<string, 
                 : words.operatorReason[reason.code],
             ),
           ),
-          ...(impaired.get(id) ?? []).flatMap(({ group, person, reasons: why }) =>
-            why.map((reason) =>
-              'reservation' in reason
-                ? reservation({ person, group }, reason.reservation)
-                : sentence(
-                    absenceText(facts, { group, person }, reason.code) ??
-                      rows.term[reason.code](facts.group(group), endOf(facts, group, person)),
-                  ),
-            ),
-          ),
+          ...(impaired.get(id) ?? []).flatMap(ofMembership),
         ],
       },
     ]),

@@ -15,6 +15,37 @@ const explained = (name: string) => {
 };
 
 describe('the presentation', () => {
+  it("a signer's notes have the ceiling and the end of the power of attorney that covers the act", () => {
+    const { input: base } = explained('on-leave');
+    const grant = (id: string, maxCents: number, to: string) => ({
+      id,
+      members: [{ person: 'a', to, reservations: [{ kind: 'value_limit', maxCents }] }],
+    });
+    const input: QuorumInput = {
+      ...base,
+      version: 2,
+      act: { ...base.act, amountCents: 5_000_000 },
+      people: [{ id: 'a' }],
+      groups: [
+        grant('old', 5_000_000, '2098-01-01T03:00:00Z'),
+        grant('new', 3_000_000, '2099-01-01T03:00:00Z'),
+      ],
+      context: { groupNames: { old: 'procurador', new: 'procurador' } },
+      rules: [
+        {
+          id: 'r',
+          version: 1,
+          coverage: 'complete',
+          power: '*',
+          alternatives: ['old', 'new'].map((id) => ({ id, requires: [{ group: id, min: 1 }] })),
+        },
+      ],
+    };
+
+    const { presentation } = explainInParts(input, decide(input), { language: 'pt-BR' });
+    expect(presentation.people[0].notes.join()).toMatch(/até 31\/12\/2097,Alçada de até R\$\s50\.000,00$/);
+  });
+
   it.each([
     [0, 'já usou R$ 0,00'],
     [50, 'já usou ou reservou R$ 0,50'],

@@ -74,14 +74,21 @@ const powersEnd = ({ input }: Scene, id: string, terms: readonly (Validity & { e
  */
 export const presentPeople = (scene: Scene): PresentedPerson[] => {
   const { input, output, say, party, coalitions, verdict } = scene;
-  const explained = explainedPeople(scene, scene.rows);
   const signers = new Set(
     verdict === 'quorum' ? [...coalitions.minimal.flat(), ...(party.signers ?? [])] : [],
   );
+  const explained = explainedPeople(scene, scene.rows, signers);
   const alone = new Set(coalitions.minimal.flatMap((set) => (set.length === 1 ? set : [])));
   const companies = new Set(input.people.flatMap(({ id, company }) => (company ? [id] : [])));
+  // A membership that is blocked, for example by its ceiling, says nothing about how long a person may sign this act.
+  const blocked = groupBy(
+    (scene.full.memberships ?? []).filter(({ status }) => status === 'blocked'),
+    ({ person }) => person,
+  );
   const terms = groupBy(
-    input.groups.flatMap(({ members }) => members),
+    input.groups.flatMap(({ id, members }) =>
+      members.filter(({ person }) => !blocked.get(person)?.some(({ group }) => group === id)),
+    ),
     ({ person }) => person,
   );
   const pairs = verdict === 'quorum' ? [] : barredPairs(scene);

@@ -1,3 +1,5 @@
+import { shownDocument } from './documents.ts';
+
 type Party = {
   readonly role: string;
   readonly type: string;
@@ -13,7 +15,7 @@ type Party = {
  */
 export const headlineOf = ({ role, type, name, document, verdict, presentation }: Party): string => {
   if (role === 'requester') return presentation.headline;
-  const who = type === 'person' && verdict === 'quorum' ? '' : ` ${name ?? document}`;
+  const who = type === 'person' && verdict === 'quorum' ? '' : ` ${name ?? shownDocument(document)}`;
   return `${presentation.role}${who}: ${presentation.headline}`;
 };
 

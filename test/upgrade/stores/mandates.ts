@@ -57,6 +57,13 @@ export const mandates: Store<Kept> = {
     assert.deepEqual(record.people.map(({ name }) => name).sort(), [alice.name, hilda.name, osmar.name]);
     assert.equal(history.length, 2);
 
+    const reader = { area: '*', scope: 'mandates:read' };
+    const { items } = await current.call('GET', `/v1/mandates/companies/${cnpj}/versions`, reader);
+    assert.deepEqual(
+      items[0].differences.map(({ after }) => after?.name),
+      [alice.name],
+    );
+
     const order = await current.call('GET', `/v1/orders/${signed.orderKey}`);
     assert.deepEqual(storedValuesOf(order), signed);
     assert.deepEqual([order.state, order.signing.signatures.length], ['signed', 2]);
@@ -74,5 +81,14 @@ export const mandates: Store<Kept> = {
     const orderKey = await placeLoan(current, cnpj);
     assert.equal(await sign(current, orderKey, breno.cpf), 'awaiting_signatures');
     assert.equal(await sign(current, orderKey, osmar.cpf), 'signed');
+
+    const author = { area: '*', scope: 'mandates:read mandates:write' };
+    const form = { kind: 'procuracao' };
+    const records = { companies: [{ ...companies[0], name: 'Aurora S.A.' }] };
+    const body = { records, form, reason: 'Nova razão social.' };
+    const { id } = await current.call('POST', '/v1/mandates/changes', { ...author, body });
+    const path = `/v1/mandates/changes/${id}`;
+    await current.call('POST', `${path}/reject`, { ...author, body: { reason: 'Falta a ata.' } });
+    assert.deepEqual((await current.call('GET', path, author)).correction.form, form);
   },
 };
