@@ -2318,6 +2318,7 @@ export type Alert = {
   resolvedAt: string | null;
   acknowledged: { by: string; name: string | null; at: string } | null;
   silenced: boolean;
+  silenceIds: string[];
   told: { receiver: string; name: string; channel: string; at: string; state: 'pending' | 'sent' | 'dead' }[];
   actions: AlertAction[];
 };
@@ -2358,6 +2359,15 @@ export type Operations = {
   at: string;
   onCall: { receiver: string; name: string }[];
   alerts: Alert[];
+  silences: {
+    id: string;
+    match: Record<string, string | string[]>;
+    reason: string;
+    by: string;
+    from: string;
+    until: string;
+    name: string | null;
+  }[];
   partners: {
     partner: string;
     state: 'answers' | 'unstable' | 'away';
@@ -2365,7 +2375,14 @@ export type Operations = {
     failureRate: number | null;
     ordersWaiting: number;
   }[];
-  queues: { queue: string; waiting: number; deferred: number; active: number; dead: number }[];
+  queues: {
+    queue: string;
+    waiting: number;
+    deferred: number;
+    active: number;
+    dead: number;
+    failures: { error: string; lastAt: string }[];
+  }[];
   sources: {
     kind: string;
     source: string;
@@ -2437,6 +2454,10 @@ export type ConsorcioSimulation = {
         parcela: string;
         ultimaParcela: string;
       };
+    };
+    comLance?: {
+      reduzindoPrazo: { parcelas: { mes: number; parcela: string }[]; meses: number; totalPago: string };
+      reduzindoParcela: { parcelas: { mes: number; parcela: string }[]; meses: number; totalPago: string };
     };
   };
   parcelaReduzida?: {
@@ -2740,6 +2761,7 @@ export type SavedSummary = {
   owner: string;
   isOwn: boolean;
   changedAt: string;
+  version: string;
   redactedAt?: string;
 };
 
@@ -2767,6 +2789,7 @@ export type SavedQuery = {
   owner: string;
   isOwn: boolean;
   changedAt: string;
+  version: string;
   redactedAt?: string;
   hiddenDefaults?: string[];
   dashboards: { id: string; name: string; sharedWith: string | null }[];
@@ -2792,6 +2815,27 @@ export type NewSavedQuery = {
   sharedWith?: string | null;
 };
 
+export type EditedSavedQuery = {
+  name: string;
+  about?: string;
+  sql: string;
+  parameters?: {
+    name: string;
+    type: 'text' | 'integer' | 'decimal' | 'date' | 'boolean';
+    value?: string | null;
+  }[];
+  timeZone?: string;
+  chart?: {
+    axis: string;
+    value?: string;
+    split?: string;
+    type?: 'line' | 'columns' | 'bars';
+    units?: Record<string, 'reais' | 'percent' | 'fraction'>;
+  } | null;
+  sharedWith?: string | null;
+  basedOn?: string;
+};
+
 export type Dashboard = {
   id: string;
   name: string;
@@ -2800,6 +2844,7 @@ export type Dashboard = {
   owner: string;
   isOwn: boolean;
   changedAt: string;
+  version: string;
   redactedAt?: string;
   panels: { query: string; show: 'figure' | 'chart' | 'table' }[];
   queries: SavedQuery[];
@@ -2815,6 +2860,14 @@ export type NewDashboard = {
   about?: string;
   panels?: { query: string; show: 'figure' | 'chart' | 'table' }[];
   sharedWith?: string | null;
+};
+
+export type EditedDashboard = {
+  name: string;
+  about?: string;
+  panels?: { query: string; show: 'figure' | 'chart' | 'table' }[];
+  sharedWith?: string | null;
+  basedOn?: string;
 };
 
 export type DashboardFile = { yaml: string };
@@ -2881,6 +2934,7 @@ export type LakeAnswer = {
   elapsedMs: number;
   timeZone: string;
   notices?: QueryNotice[];
+  hiddenColumns?: number[];
 };
 
 export type LakeQuery = {
@@ -3245,6 +3299,7 @@ export type CompanyMandate = {
     approver: { id: string; name: string | null } | null;
     reason: string | null;
     document: string | null;
+    changeId: string | null;
     isErased: boolean;
     isCorrection: boolean;
   }[];
@@ -3307,6 +3362,27 @@ export type CompanySigners = {
   endedTerms?: { names: string[]; lastDay: string };
   powers: { key: string; name: string }[];
 };
+
+export type CompanyVersion = {
+  version: number;
+  since: string;
+  author: { id: string; name: string | null } | null;
+  approver: { id: string; name: string | null } | null;
+  reason: string | null;
+  document: string | null;
+  changeId: string | null;
+  isErased: boolean;
+  isCorrection: boolean;
+  differences:
+    | {
+        section: string | null;
+        before: Record<string, unknown> | null;
+        after: Record<string, unknown> | null;
+      }[]
+    | null;
+};
+
+export type CompanyVersionPage = { items: CompanyVersion[]; next: number | null };
 
 export type CompanyPage = {
   items: { cnpj: string; name: string; version: number; changedAt: string }[];
@@ -3389,6 +3465,7 @@ export type WorkList = {
 
 export type WorkListSubscription = {
   sendsMail: boolean;
+  version: string;
   subscription: { email: string; days: number; until: string } | null;
 };
 
@@ -3528,6 +3605,8 @@ export type MandatePreview = {
   represents: string[];
 };
 
+export type ProposalForm = { kind: string; item?: string; content?: Record<string, unknown> };
+
 export type MandateChange = {
   id: string;
   status: 'pending' | 'approved' | 'rejected';
@@ -3607,7 +3686,13 @@ export type MandateChange = {
       after: Record<string, unknown> | null;
     }[];
   } | null;
-  correction: { version: number; content: Record<string, unknown>; skipped: number } | null;
+  resubmittedAs: string | null;
+  correction: {
+    version: number;
+    content: Record<string, unknown>;
+    form?: ProposalForm;
+    skipped: number;
+  } | null;
 };
 
 export type ProposedInstrument = {
@@ -3841,6 +3926,11 @@ export type Migration = {
     reason: string | null;
   }[];
   certificate: { certificateId: string; issuedAt: string; jws: string } | null;
+  certificateScope?: {
+    isCurrent: boolean;
+    leftBehind: { kind: string; name: string }[];
+    notProven: string[];
+  };
 };
 
 export type CreditModels = {
@@ -4588,6 +4678,7 @@ export type ReportSchedule = {
   queryId?: string;
   dashboardId?: string;
   areaId?: string;
+  contractId?: string;
   email?: string;
   failure: string | null;
 };
@@ -4762,6 +4853,43 @@ export type SubjectRequestPage = {
   }[];
   suppressions?: Suppression[];
 };
+
+export type ErasureRequest = {
+  id: string;
+  reference: string;
+  erasedAt: string;
+  state: 'to_repeat' | 'kept_in_part' | 'complete' | 'repeated' | 'ended';
+  repeatBecause: ('to_do' | 'hold_lifted' | 'retention_ended' | 'stored_again' | 'unchecked')[];
+  repeatedAs: string | null;
+};
+
+export type ErasureRequestList = { items: ErasureRequest[]; hasMore: boolean };
+
+export type ErasureDetails = {
+  id: string;
+  reference: string;
+  erasedAt: string;
+  state: 'to_repeat' | 'kept_in_part' | 'complete' | 'repeated' | 'ended';
+  repeatBecause: ('to_do' | 'hold_lifted' | 'retention_ended' | 'stored_again' | 'unchecked')[];
+  repeatedAs: string | null;
+  erased: { what: string; count: number }[];
+  kept: { what: string; ground: string; until: string }[];
+  holdIds: string[];
+  toDo: { place: string; text: string }[];
+  leftOut: number;
+  suppression: Suppression;
+};
+
+export type LegalHold = {
+  id: string;
+  kind: 'order' | 'company' | 'person' | 'area' | 'contract';
+  subject: string;
+  reason: string;
+  by: string;
+  since: string;
+};
+
+export type LegalHolds = { items: LegalHold[] };
 
 export type SuppressionList = { items: Suppression[]; hasMore: boolean };
 
@@ -5333,7 +5461,7 @@ export type Api = {
   };
   'GET /v1/alerts/{alertId}': { answer: Alert };
   'POST /v1/alerts/alertmanager': { body: AlertmanagerMessage; answer: AlertsTaken };
-  'POST /v1/alerts/{alertId}/acknowledge': { answer: Alert };
+  'POST /v1/alerts/{alertId}/acknowledge': { query: { from?: string }; answer: Alert };
   'DELETE /v1/alerts/{alertId}/acknowledge': { answer: Alert };
   'GET /v1/silences': { answer: SilenceList };
   'POST /v1/silences': { body: NewSilence; answer: Silence };
@@ -5386,12 +5514,12 @@ export type Api = {
   'GET /v1/queries': { answer: SavedList };
   'POST /v1/queries': { body: NewSavedQuery; answer: SavedQuery };
   'GET /v1/queries/{id}': { answer: SavedQuery };
-  'PUT /v1/queries/{id}': { body: NewSavedQuery; answer: SavedQuery };
+  'PUT /v1/queries/{id}': { body: EditedSavedQuery; answer: SavedQuery };
   'DELETE /v1/queries/{id}': { answer: unknown };
   'GET /v1/dashboards': { answer: SavedList };
   'POST /v1/dashboards': { body: NewDashboard; answer: Dashboard };
   'GET /v1/dashboards/{id}': { answer: Dashboard };
-  'PUT /v1/dashboards/{id}': { body: NewDashboard; answer: Dashboard };
+  'PUT /v1/dashboards/{id}': { body: EditedDashboard; answer: Dashboard };
   'DELETE /v1/dashboards/{id}': { answer: unknown };
   'GET /v1/dashboards/{id}/file': { answer: DashboardFile };
   'POST /v1/dashboard-files': { body: DashboardFile; answer: Dashboard };
@@ -5438,7 +5566,7 @@ export type Api = {
     };
   };
   'GET /v1/mandates/companies/{cnpj}': {
-    query: { day?: string; reading?: 'stored' | 'known' };
+    query: { day?: string; reading?: 'stored' | 'known'; version?: number };
     answer: CompanyMandate;
   };
   'GET /v1/mandates/areas': { answer: { items: { version: number; record: MandateArea }[] } };
@@ -5449,8 +5577,13 @@ export type Api = {
       collateral?: 'real_estate';
       day?: string;
       reading?: 'stored' | 'known';
+      version?: number;
     };
     answer: CompanySigners;
+  };
+  'GET /v1/mandates/companies/{cnpj}/versions': {
+    query: { before?: number; limit?: number };
+    answer: CompanyVersionPage;
   };
   'GET /v1/mandates/companies/{cnpj}/documents/{sha256}': { answer: Response };
   'GET /v1/mandates/companies': { query: { cursor?: string; limit?: number }; answer: CompanyPage };
@@ -5534,7 +5667,7 @@ export type Api = {
   };
   'GET /v1/mandates/worklist/subscription': { answer: WorkListSubscription };
   'PUT /v1/mandates/worklist/subscription': {
-    body: { email: string; days?: 30 | 60 | 90 };
+    body: { email: string; days?: 30 | 60 | 90; basedOn?: string };
     answer: WorkListSubscription;
   };
   'DELETE /v1/mandates/worklist/subscription': { answer: WorkListSubscription };
@@ -5585,6 +5718,7 @@ export type Api = {
       merges?: boolean;
       inviteAgain?: boolean;
       resubmits?: string;
+      form?: ProposalForm;
       reason: string;
       document?: string;
     };
@@ -5652,12 +5786,12 @@ export type Api = {
   'GET /v1/mandates/drafts': {
     answer: { items: { name: string; title: string; page: string; savedAt: string; isRedacted: boolean }[] };
   };
-  'GET /v1/mandates/drafts/{name}': { answer: { content: Record<string, unknown> | null } };
+  'GET /v1/mandates/drafts/{name}': { answer: { content: Record<string, unknown> | null; version: string } };
   'PUT /v1/mandates/drafts/{name}': {
-    body: { title: string; page: string; content: Record<string, unknown> };
-    answer: { name: string };
+    body: { title: string; page: string; content: Record<string, unknown>; basedOn?: string };
+    answer: { name: string; version: string };
   };
-  'DELETE /v1/mandates/drafts/{name}': { answer: { name: string } };
+  'DELETE /v1/mandates/drafts/{name}': { answer: { name: string; version: string } };
   'GET /v1/mandates/colleagues': { answer: Colleagues };
   'POST /v1/mandates/changes/{changeId}/owner': { body: { owner: string }; answer: MandateChangeSummary };
   'GET /v1/mandates/changes/{changeId}': { answer: MandateChange };
@@ -5840,6 +5974,9 @@ export type Api = {
   'POST /v1/privacy/access-answer': { body: SubjectRequest; answer: Response };
   'POST /v1/privacy/audit': { body: PersonAuditSearch; answer: AuditPage };
   'GET /v1/privacy/requests': { query: { month?: string; cursor?: string }; answer: SubjectRequestPage };
+  'GET /v1/privacy/erasures': { query: { reference?: string }; answer: ErasureRequestList };
+  'GET /v1/privacy/erasures/{id}': { answer: ErasureDetails };
+  'GET /v1/privacy/holds': { answer: LegalHolds };
   'GET /v1/privacy/suppressions': { query: { reference?: string }; answer: SuppressionList };
   'POST /v1/privacy/suppressions/{id}/end': { body: SuppressionEnd; answer: Suppression };
   'POST /v1/privacy/erasure-receipt': { body: ErasureReceiptRequest; answer: Response };

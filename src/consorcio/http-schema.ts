@@ -32,7 +32,10 @@ const reducedShare = percentage
     'Percentage of the instalment that is paid until contemplation. `parcela` is then the reduced one.',
   );
 
-const group = z.string().regex(/^[A-Z0-9]{1,6}$/, 'expected a group code, such as A00060');
+const group = z
+  .string()
+  .toUpperCase()
+  .regex(/^[A-Z0-9]{1,6}$/, failsWith(violation('group_code')));
 const months = z.coerce.number().int().min(1).max(240);
 const segment = z.string().min(1).max(40).describe('`Imóvel`; accents and capitals do not matter.');
 
@@ -166,6 +169,14 @@ const bidResult = z.object({
   reduzindoParcela: payoff.describe('The result if the bid reduces every instalment.'),
 });
 
+const projection = z.object({
+  parcelas: z
+    .array(z.object({ mes: z.int(), parcela: reais }))
+    .describe('After the bid, and after each adjustment.'),
+  meses: z.int(),
+  totalPago: reais.describe("The instalments and the bid's own funds."),
+});
+
 export const simulationSchema = z
   .object({
     grupo: z.string(),
@@ -190,6 +201,10 @@ export const simulationSchema = z
         parcelas: z.array(z.object({ mes: z.int(), credito: reais, parcela: reais })),
         totalPago: reais,
         lance: bidResult.optional().describe('The bid at the projected prices.'),
+        comLance: z
+          .object({ reduzindoPrazo: projection, reduzindoParcela: projection })
+          .optional()
+          .describe('The projection with the bid. `parcelas` and `totalPago` above are without it.'),
       })
       .describe(
         'The instalment if the price changes as assumed. All other amounts are at the current price.',

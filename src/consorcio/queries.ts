@@ -1,4 +1,5 @@
 import { Problem } from '../platform/http/problem.ts';
+import { violation } from '../shared/wording/violations/violations.ts';
 import { availability } from './availability.ts';
 import type { ConsorcioDatabase } from './database/database.ts';
 import { type Plan, type PlanCriteria, plansFor, yearlyChange } from './plans.ts';
@@ -25,7 +26,7 @@ type SimulationRequest = Omit<PlanCriteria, 'parcelaReduzida'> & {
 const requireBeforeLast = ({ prazo }: Plan, pointer: string, month: number | undefined): void => {
   if (month === undefined || month < prazo) return;
   throw new Problem('validation-failed', 'The request is not valid; see violations.', {
-    violations: [{ pointer, message: `expected a month before the last one (${prazo}), found ${month}` }],
+    violations: [{ pointer, ...violation('month_before_last', { last: prazo, found: month }) }],
   });
 };
 

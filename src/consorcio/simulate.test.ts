@@ -109,6 +109,18 @@ describe('a simulation', () => {
     });
   });
 
+  it('projects the instalments and the total with the bid', () => {
+    const lance = { recursosProprios: 100_000n, embutido: 200_000n, mes: 1 };
+    const { reajuste } = simulate(car, { anual: 0n, lance });
+
+    // The credit pays 6,000.00 of the 35,100.00.
+    expect(reajuste.comLance).toMatchObject({
+      reduzindoPrazo: { meses: 45, totalPago: '29100.00' },
+      reduzindoParcela: { meses: 60, totalPago: '29100.00' },
+    });
+    expect(reajuste.comLance?.reduzindoParcela.parcelas[0]).toEqual({ mes: 2, parcela: '432.45' });
+  });
+
   it('caps a bid at the outstanding balance', () => {
     const lance = { recursosProprios: 900_000n, embutido: 100_000n, mes: 58 };
     expect(simulate(car, { anual: 0n, lance }).lance).toMatchObject({

@@ -52,21 +52,25 @@ export const planView = ({ plan, parcela }: { plan: Plan; parcela: bigint }) => 
   vagas: plan.vagas,
 });
 
+/** Returns the instalments of a debt after a bid, numbered and priced as the `remaining` ones of the plan. */
+const leftAfterBid = (plan: Plan, debt: Debt | undefined, remaining: readonly Instalment[]): Instalment[] =>
+  (debt ? [...instalmentsOf(debt, plan, (month) => remaining[month - 1]?.price ?? 0n)] : []).map(
+    (instalment, at) => ({ ...instalment, number: remaining[at]?.number ?? instalment.number }),
+  );
+
 /**
  * Formats the instalments left after a winning bid: how many it paid off, how many remain, and the amounts of
  * the next and the last.
  */
-const payoffView = (plan: Plan, debt: Debt | undefined, remaining: readonly Instalment[]) => {
-  const left = debt ? [...instalmentsOf(debt, plan, (month) => remaining[month - 1]?.price ?? 0n)] : [];
-  return {
-    parcelasQuitadas: remaining.length - left.length,
-    parcelasRestantes: left.length,
-    parcela: reais(left[0]?.total ?? 0n),
-    ultimaParcela: reais(left.at(-1)?.total ?? 0n),
-  };
-};
+const payoffView = (left: readonly Instalment[], withoutBid: number) => ({
+  parcelasQuitadas: withoutBid - left.length,
+  parcelasRestantes: left.length,
+  parcela: reais(left[0]?.total ?? 0n),
+  ultimaParcela: reais(left.at(-1)?.total ?? 0n),
+});
 
-const bidView = (plan: Plan, debt: Debt, all: readonly Instalment[], { mes, ...bid }: Bid) => {
+/** Returns a winning bid's portions in cents, and the instalments that follow it in each way of using it. */
+const applyBid = (plan: Plan, debt: Debt, all: readonly Instalment[], { mes, ...bid }: Bid) => {
   const [paid, price] = [all.slice(0, mes), all[mes - 1]?.price ?? plan.credito];
   const amount = (percentage: bigint): bigint => dividedRound(percentage * price, 1_000_000n);
   // The bid is capped at the outstanding balance. Any excess reduces the portion paid from the member's own
@@ -74,19 +78,38 @@ const bidView = (plan: Plan, debt: Debt, all: readonly Instalment[], { mes, ...b
   const owed = costOf(debtAfter(debt.owed, paid), price);
   const embutido = minOf(amount(bid.embutido), owed);
   const proprio = minOf(amount(bid.recursosProprios), owed - embutido);
-  const payoff = (pays: 'last' | 'each') => {
-    const after = afterBid(debt, { paid, bid: proprio + embutido, price, pays });
-    return payoffView(plan, after, all.slice(mes));
-  };
+  const left = (pays: 'last' | 'each'): Instalment[] =>
+    leftAfterBid(plan, afterBid(debt, { paid, bid: proprio + embutido, price, pays }), all.slice(mes));
+
+  return { paid, price, proprio, embutido, shorter: left('last'), smaller: left('each') };
+};
+
+const bidView = (plan: Plan, debt: Debt, all: readonly Instalment[], bid: Bid) => {
+  const { price, proprio, embutido, shorter, smaller } = applyBid(plan, debt, all, bid);
   return {
-    mes,
+    mes: bid.mes,
     valor: reais(proprio + embutido),
     recursosProprios: reais(proprio),
     embutido: reais(embutido),
     creditoLiquido: reais(price - embutido),
-    reduzindoPrazo: payoff('last'),
-    reduzindoParcela: payoff('each'),
+    reduzindoPrazo: payoffView(shorter, all.length - bid.mes),
+    reduzindoParcela: payoffView(smaller, all.length - bid.mes),
   };
+};
+
+/** Projects what the member pays with a bid: the instalment after the bid and after each adjustment, and the total. */
+const projectionWithBid = (
+  { paid, proprio, shorter, smaller }: ReturnType<typeof applyBid>,
+  isAdjusted: (month: number) => boolean,
+) => {
+  const project = (left: readonly Instalment[]) => ({
+    parcelas: [...paid, ...left]
+      .filter(({ number }) => isAdjusted(number) || number === paid.length + 1)
+      .map(({ number, total }) => ({ mes: number, parcela: reais(total) })),
+    meses: paid.length + left.length,
+    totalPago: reais(total(paid) + proprio + total(left)),
+  });
+  return { reduzindoPrazo: project(shorter), reduzindoParcela: project(smaller) };
 };
 
 /**
@@ -102,15 +125,21 @@ const adjustmentView = (plan: Plan, debt: Debt, rate: bigint | undefined, lance:
   }
   const yearOf = (month: number): number => (month < first ? 0 : 1 + Math.floor((month - first) / 12));
   const all = [...instalmentsOf(debt, plan, (month) => prices[yearOf(month)] ?? 0n)];
+  const isAdjusted = (month: number): boolean => month >= first && (month - first) % 12 === 0;
   return {
     indice: plan.indice,
     anual: percent(anual),
     ...(rate === undefined ? { semHistorico: true } : {}),
     parcelas: all
-      .filter(({ number }) => number >= first && (number - first) % 12 === 0)
+      .filter(({ number }) => isAdjusted(number))
       .map(({ number, price, total }) => ({ mes: number, credito: reais(price), parcela: reais(total) })),
     totalPago: reais(total(all)),
-    ...(lance ? { lance: bidView(plan, debt, all, lance) } : {}),
+    ...(lance
+      ? {
+          lance: bidView(plan, debt, all, lance),
+          comLance: projectionWithBid(applyBid(plan, debt, all, lance), isAdjusted),
+        }
+      : {}),
   };
 };
 

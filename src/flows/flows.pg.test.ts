@@ -220,6 +220,7 @@ it('shows each token only its own part of the lineage', async () => {
   expect(await lineage(tokens.viewer)).toEqual(
     expect.arrayContaining([
       expect.objectContaining({ id: 'app.secret', reads: ['app.events', 'app.paid'], mayQuery: false }),
+      expect.objectContaining({ id: 'app.closed', flow: expect.objectContaining({ kind: 'load' }) }),
       expect.objectContaining({ id: 'silver.rates', reads: ['bronze.rates'], state: 'stored' }),
     ]),
   );

@@ -197,6 +197,19 @@ it('sums amounts, measures the time to sign and counts the backlog, for the area
     backlog: [],
     expiredTerms: [],
   });
+
+  const withPapers = async (signedAfter: number, recordedAfter: string) => {
+    await desk.db.query(
+      `UPDATE assinaturas a SET informada_em = data_criacao + $3::interval,
+         assinada_no_dia = (data_criacao AT TIME ZONE 'America/Sao_Paulo')::date + $2::int
+       FROM envelopes e WHERE e.envelope_id = a.envelope_id AND a.envelope_id = $1`,
+      [orderKey, signedAfter, recordedAfter],
+    );
+    return (await signing()).total.medianMs;
+  };
+  expect(await withPapers(0, '2 seconds')).toBe(2_000);
+  expect(await withPapers(2, '5 days')).toBe(2 * 86_400_000);
+  expect(await withPapers(0, '5 days')).toBeNull();
 });
 
 it('prices no call that the breaker stopped, and leaves comparisons out of the cost per order', async () => {

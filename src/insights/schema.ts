@@ -194,7 +194,12 @@ const amounts = {
 const signingTotals = z
   .object({
     ...amounts,
-    medianMs: z.number().nullable().describe('From creation until the order was signed; null if none was.'),
+    medianMs: z
+      .number()
+      .nullable()
+      .describe(
+        'From creation until the order was signed; null if no such time is known. A paper counts until it was recorded, if that was on its day, and otherwise in whole days.',
+      ),
     p90Ms: z.number().nullable(),
   })
   .meta({ title: 'SigningTotals' });

@@ -182,6 +182,12 @@ export const queryResultSchema = z
       .string()
       .describe('The zone that the query ran in. Instants in `rows` are always written in UTC.'),
     notices: noticesSchema,
+    hiddenColumns: z
+      .array(z.int())
+      .optional()
+      .describe(
+        'The positions, from 0, of the columns whose values are null because they are hidden from the caller.',
+      ),
   })
   .meta({
     title: 'LakeAnswer',

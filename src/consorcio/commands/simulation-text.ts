@@ -28,13 +28,19 @@ const reductionLines = ({
   lines([[`parcela from month ${mes + 1}`, depois.total]]),
 ];
 
-const adjustmentLines = ({ indice, anual, semHistorico, parcelas }: Simulation['reajuste']): string[] =>
+const adjustmentLines = ({
+  indice,
+  anual,
+  semHistorico,
+  parcelas,
+  lance,
+}: Simulation['reajuste']): string[] =>
   semHistorico
     ? [
         `No yearly adjustment is projected: ${indice} has fewer than twelve months of data. Give a rate with --reajuste-anual.`,
       ]
     : [
-        `With ${indice} at ${anual} % a year:`,
+        `With ${indice} at ${anual} % a year${lance ? ', without the bid' : ''}:`,
         lines(parcelas.map(({ mes, parcela }) => [`parcela from month ${mes}`, parcela])),
       ];
 

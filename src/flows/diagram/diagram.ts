@@ -8,8 +8,10 @@ export type Diagram = readonly DiagramNode[];
 
 /** What an installation has stored. It adds the tables that have no definition here, such as loaded ones. */
 export type StoredLake = {
-  /** The flows that have run, and whose tables exist. */
+  /** The flows that have run, and whose tables exist or whose last run failed. */
   readonly flows: readonly FlowKey[];
+  /** The tables that Lastro itself writes, such as the desk's. */
+  readonly ownTables?: readonly string[];
   /** The SQL models that were built, with the tables that they read then. */
   readonly models: readonly { readonly table: string; readonly reads: readonly string[] }[];
   readonly publications: readonly { readonly name: string; readonly reads: readonly string[] }[];
@@ -68,7 +70,7 @@ const definedNodes = (node: LakeNode): DiagramNode[] => {
 
 const mainTable = (table: string): string => sideTableOf(table, {})?.of ?? table;
 
-const storedNodes = ({ flows, models, publications }: StoredLake): DiagramNode[] => {
+const storedNodes = ({ flows, ownTables = [], models, publications }: StoredLake): DiagramNode[] => {
   const imported = flows.flatMap((flow) => {
     if (flow.kind === 'pipeline') return pipelineNodes(flow.name, 'custom');
     return flow.kind === 'load' || flow.kind === 'consolidate' ? importNodes(flow) : [];
@@ -85,7 +87,7 @@ const storedNodes = ({ flows, models, publications }: StoredLake): DiagramNode[]
       reads: reads.map(mainTable),
     }),
   );
-  return [...imported, ...derived, ...copies];
+  return [...imported, ...derived, ...ownTables.map((table) => tableNode(table, null, [])), ...copies];
 };
 
 /** Returns the nodes of the definitions and of what is stored. A definition wins, because it may be newer. */

@@ -1,7 +1,14 @@
 /** Reads the diagram of an installation, from its definitions and from what it has stored. */
 import type { Pool } from 'pg';
 import { scheduledConsolidations } from '../../consolidate/consolidate.ts';
-import { formatTableName, type Lake, listTables, registeredModels, tablesOfView } from '../../lake/lake.ts';
+import {
+  builtInTables,
+  formatTableName,
+  type Lake,
+  listTables,
+  registeredModels,
+  tablesOfView,
+} from '../../lake/lake.ts';
 import { loadPipelines } from '../../pipelines/pipelines.ts';
 import type { Config } from '../../platform/config.ts';
 import { openDuckDb } from '../../platform/duckdb/session.ts';
@@ -31,13 +38,18 @@ export const readStoredLake = async ({ db, lake }: Pick<DiagramDeps, 'db' | 'lak
     names.flatMap((name) => views.get(name) ?? name);
 
   const ran = await Array.fromAsync(runKinds, async (kind) =>
-    (await latestRuns(db, kind)).map(({ subject }): FlowKey => ({ kind, name: subject })),
+    (await latestRuns(db, kind)).flatMap(({ subject, state }): FlowKey[] => {
+      const flow = { kind, name: subject };
+      return tables.has(tableOf(flow)) || state === 'failed' ? [flow] : [];
+    }),
   );
+  const builtIn = await builtInTables();
   const models = (await registeredModels(db)).filter(({ table }) => tables.has(table));
   const publications = await listPublications(db);
 
   return {
-    flows: ran.flat().filter((flow) => tables.has(tableOf(flow))),
+    flows: ran.flat(),
+    ownTables: [...tables].filter((table) => builtIn.has(table)),
     models: models.map(({ table, reads }) => ({ table, reads: throughViews(reads) })),
     publications: publications.map(({ name, tables: reads }) => ({ name, reads: throughViews(reads) })),
   };

@@ -40,13 +40,27 @@ const amounts = `count(*)::int AS orders,
   count(signing_state)::int AS quorum,
   coalesce(sum(valor_centavos) FILTER (WHERE is_signed), 0)::float8 AS "signedCents"`;
 
-// A paper may have been signed before its order was entered.
+const localDay = (instant: string): string => `(${instant} AT TIME ZONE 'America/Sao_Paulo')::date`;
+
+// A paper has a day but no hour. It counts when it was recorded, if that was on the same day, and otherwise in whole days.
+// An order whose papers were all signed by the day it was entered, and recorded later, has no known time.
+const signedAt = `(
+  SELECT CASE WHEN count(assinada_no_dia) = 0 THEN o.desfecho_em ELSE max(CASE
+    WHEN assinada_no_dia IS NULL THEN assinada_em
+    WHEN assinada_no_dia = ${localDay('informada_em')} THEN informada_em
+    WHEN assinada_no_dia > ${localDay('o.data_criacao')}
+      THEN o.data_criacao + (assinada_no_dia - ${localDay('o.data_criacao')}) * interval '1 day' END) END
+  FROM assinaturas a WHERE a.envelope_id = o.envelope_id AND motivo_recusa IS NULL)`;
+
+// `greatest` ignores nulls, so an unknown time is filtered out. A file may have been signed before its order was entered.
 const timeToSign = (share: number): string => `percentile_disc(${share}) WITHIN GROUP (
-  ORDER BY greatest(0, round(1000 * date_part('epoch', desfecho_em - data_criacao)))) FILTER (WHERE is_signed)`;
+  ORDER BY greatest(0, round(1000 * date_part('epoch', signed_at - data_criacao)))) FILTER (WHERE signed_at IS NOT NULL)`;
 
 const totalOf = async (db: Db, period: Period): Promise<Amounts> => {
+  // OFFSET 0 keeps the planner from repeating the subquery for each use of its result.
   const { rows } = await db.query<Amounts>(
-    `SELECT ${amounts}, ${timeToSign(0.5)} AS "medianMs", ${timeToSign(0.9)} AS "p90Ms" FROM ${periodOrders}`,
+    `SELECT ${amounts}, ${timeToSign(0.5)} AS "medianMs", ${timeToSign(0.9)} AS "p90Ms"
+     FROM ${periodOrders}, LATERAL (SELECT CASE WHEN is_signed THEN ${signedAt} END AS signed_at OFFSET 0) s`,
     values(period),
   );
   if (!rows[0]) throw new Error('expected one row of totals');

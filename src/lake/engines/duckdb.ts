@@ -174,13 +174,16 @@ const prepare = async (
   const views = await planViews({ lake, connection, guard, snapshots, timeZone, sources }, statement);
   if (onNotices) {
     // Tracing a query takes several modules that `lastro sql` does not need.
-    const { distinctNotices, findMaskNotices } = await import('../policies/mask-notices.ts');
+    const { distinctNotices, findHiddenColumns, findMaskNotices } = await import(
+      '../policies/mask-notices.ts'
+    );
     const { findValueNotices } = await import('../policies/value-notices.ts');
     onNotices(
       distinctNotices([
         ...findMaskNotices(statement, sources),
         ...findValueNotices(statement, [...sources.values()]),
       ]),
+      findHiddenColumns(statement, sources),
     );
   }
   signal.throwIfAborted();

@@ -103,6 +103,7 @@ export const guardTables =
     const masked = clear ? [] : schema.fields;
     return {
       rows,
+      hidden: masked.filter((field) => isNulled(field, personal.get(field.name))).map(({ name }) => name),
       pseudonyms: [...pseudonyms.keys()],
       pseudonymArea: area,
       nullPseudonyms: isBuiltIn ? [] : ofCodes.map(([name]) => name),
@@ -137,14 +138,19 @@ const duckDb: RegexDialect = {
   replaced: replacedSql,
 };
 
-/**
- * Returns the SQL that replaces a personal column. Only strings and lists of strings can be masked; other
- * types become NULL.
- */
-const maskOf = (policy: TablePolicy, { name, type }: Field, shown: 'masked' | 'hidden'): string => {
-  const column = quoteName(name);
-  if (shown === 'masked' && type === 'string') return columnMaskSql(duckDb, policy, name, column);
-  if (shown === 'masked' && typeof type !== 'string' && type.type === 'list' && type.element === 'string')
-    return `list_transform(${column}, lambda x: ${columnMaskSql(duckDb, policy, name, 'x')})`;
-  return `CAST(NULL AS ${duckType(type)})`;
+/** Whether a personal column is replaced by NULL. Only strings and lists of strings can be masked. */
+const isNulled = ({ type }: Field, shown: 'masked' | 'hidden' | undefined): boolean => {
+  const isText =
+    type === 'string' || (typeof type !== 'string' && type.type === 'list' && type.element === 'string');
+  return shown === 'hidden' || (shown === 'masked' && !isText);
+};
+
+/** Returns the SQL that replaces a personal column. */
+const maskOf = (policy: TablePolicy, field: Field, shown: 'masked' | 'hidden'): string => {
+  const { name, type } = field;
+  if (isNulled(field, shown)) return `CAST(NULL AS ${duckType(type)})`;
+
+  return type === 'string'
+    ? columnMaskSql(duckDb, policy, name, quoteName(name))
+    : `list_transform(${quoteName(name)}, lambda x: ${columnMaskSql(duckDb, policy, name, 'x')})`;
 };

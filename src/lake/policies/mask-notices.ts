@@ -43,6 +43,35 @@ const isCnpjFilter = ({ type, left, right, children }: Node, named: Statement['n
   return others.length === 1 && others[0]?.class === 'COLUMN_REF';
 };
 
+const relationIn = (sources: ReadonlyMap<Node, QuerySource>, node: Node, trace: Trace): Relation => {
+  const source = sources.get(node);
+  if (!source) throw new UntraceableError('a table with the name of a CTE');
+  return 'view' in source ? traceQuery(source.view, trace) : tableRelation(source);
+};
+
+/** Returns the positions of the result's columns that come from a column whose values the reader gets as null. */
+export const findHiddenColumns = ({ tree }: Statement, sources: ReadonlyMap<Node, QuerySource>): number[] => {
+  const hidden = [...sources.values()].flatMap((source) =>
+    'table' in source ? (source.access.hidden ?? []).map((name) => originOf(source.table, name)) : [],
+  );
+  if (hidden.length === 0) return [];
+
+  const trace: Trace = {
+    conditions: new Set(),
+    matches: [],
+    relationOf: (node) => relationIn(sources, node, trace),
+  };
+  try {
+    const { columns, mayShift } = traceQuery(tree, trace);
+    return (mayShift ? [] : columns).flatMap(({ copies, uses }, at) =>
+      [...copies, ...uses].some((origin) => hidden.includes(origin)) ? [at] : [],
+    );
+  } catch (error) {
+    if (!(error instanceof UntraceableError)) throw error;
+    return [];
+  }
+};
+
 /** Returns a test of whether the query compares a column. */
 const comparisonTest = (
   { tree, named }: Statement,
@@ -55,11 +84,7 @@ const comparisonTest = (
   const trace: Trace = {
     conditions: new Set(),
     matches: [],
-    relationOf: (node) => {
-      const source = sources.get(node);
-      if (!source) throw new UntraceableError('a table with the name of a CTE');
-      return 'view' in source ? traceQuery(source.view, trace) : tableRelation(source);
-    },
+    relationOf: (node) => relationIn(sources, node, trace),
     observe: observeComparisons((origins, condition) => {
       if (condition && origins.every((origin) => showsCnpjs.has(origin)) && isCnpjFilter(condition, named))
         return;

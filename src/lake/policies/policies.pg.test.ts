@@ -255,13 +255,15 @@ it('gives the latest version of each archived order with its amount, and keeps t
   );
   await declareViews(database.pool, [currentArchivedOrders]);
 
-  const { rows } = await ask(`SELECT DISTINCT ordem_id, valor, v.cliente_requisitante_id, t.metadados_ordem
+  const { rows, hiddenColumns } =
+    await ask(`SELECT DISTINCT ordem_id, valor, v.cliente_requisitante_id, t.metadados_ordem
     FROM ordens.arquivadas_atuais v JOIN ${archivedOrdersTable} t USING (ordem_id) ORDER BY 1`);
 
   expect(rows).toEqual([
     ['a', '1250.50', '***.982.247-**', null],
     ['b', null, '***.982.247-**', null],
   ]);
+  expect(hiddenColumns).toEqual([3]);
   expect(
     await learned('FROM ordens."ordens_arquivadas@@ordens.arquivadas_atuais", ordens.arquivadas_atuais'),
   ).toMatch(/^refused/);

@@ -32,6 +32,7 @@ export type ReaderQueryResult = {
   readonly elapsedMs: number;
   readonly timeZone: string;
   readonly notices: QueryNotice[];
+  readonly hiddenColumns?: number[];
 };
 
 /** Maximum size of a result, which is built in memory and displayed in a web page. */
@@ -59,7 +60,9 @@ export const queryAsReader = async (
     timeZone,
     notices: [],
   };
-  const onNotices = (notices: QueryNotice[]) => result.notices.push(...notices);
+  const onNotices = (notices: QueryNotice[], hiddenColumns: number[]): void => {
+    Object.assign(result, { notices }, hiddenColumns.length > 0 && { hiddenColumns });
+  };
   const options = { guard, onNotices, maxRows, named, timeZone, signal, timeoutMs: seconds * 1_000 };
   let bytes = 0;
   try {

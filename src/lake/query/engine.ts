@@ -30,8 +30,8 @@ export type QueryOptions = {
    * control, and reject any query that sets this option.
    */
   readonly guard?: Guard | undefined;
-  /** Called before the query runs, with the reasons why its result may not be what was meant. */
-  readonly onNotices?: (notices: QueryNotice[]) => void;
+  /** Called before the query runs, with the reasons why its result may not be what was meant, and the positions of its hidden columns. */
+  readonly onNotices?: (notices: QueryNotice[], hiddenColumns: number[]) => void;
   /**
    * Snapshot ids to read, by full table name. Other tables are read at their current snapshot. DuckDB only.
    */

@@ -33,6 +33,8 @@ export type TableAccess = {
   readonly rows: Predicate;
   /** Masked columns, each with the DuckDB expression over the table's columns that replaces its value. */
   readonly masks: ReadonlyMap<string, string>;
+  /** The masked columns whose values are all replaced by null. */
+  readonly hidden?: readonly string[];
   /** The names of the table's pseudonym columns, used or not. */
   readonly pseudonyms?: readonly string[];
   /** The pseudonyms that the query uses although their columns may have other codes than CPFs. */
