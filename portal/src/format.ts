@@ -1,5 +1,6 @@
 import { brazilZone, dayInBrazil } from '../../src/shared/brazil-time.ts';
 import { isLocalDate, startOfDay as startInUtc } from '../../src/shared/local-days.ts';
+import { shownDocument } from '../../src/shared/wording/documents.ts';
 import { isErasedSeat } from '../../src/shared/wording/erased-seat.ts';
 import { dayWords } from '../../src/shared/wording/formats.ts';
 
@@ -75,16 +76,11 @@ export const size = (bytes: number): string => {
   return `${sizeFormat.format(bytes / 1_000 ** step)} ${units[step]}`;
 };
 
-/** Formats a CNPJ in full, since it is public. Masks a CPF as the API does in its logs. */
-export const document = (text: string): string =>
-  text.length === 14 ? text.replace(/^(.{2})(.{3})(.{3})(.{4})(.{2})$/, '$1.$2.$3/$4-$5') : maskedCpf(text);
+export const document = shownDocument;
 
 /** Formats a CPF without its mask, for those who compare it with a paper. */
 export const wholeDocument = (text: string): string =>
   text.length === 11 ? text.replace(/^(...)(...)(...)(..)$/, '$1.$2.$3-$4') : document(text);
-
-const maskedCpf = (cpf: string): string =>
-  cpf.length === 11 ? `•••.${cpf.slice(3, 6)}.${cpf.slice(6, 9)}-••` : '•••';
 
 /** Normalises a CPF or CNPJ for the API: no punctuation, upper case. */
 export const plainDocument = (text: string): string =>

@@ -7,7 +7,7 @@ import {
 } from '@tanstack/react-router';
 import { Frame } from './frame/frame.tsx';
 import { Missing } from './frame/missing.tsx';
-import { reportScopes } from './frame/sections.ts';
+import { reportScopes, todayScopes } from './frame/sections.ts';
 import { Start } from './frame/start.tsx';
 import { hideCpf, revealCpf } from './session/hidden-cpfs.ts';
 
@@ -116,7 +116,7 @@ const admin = lazyRouteComponent(() => import('./pages/admin/admin.tsx'), 'Admin
 
 const tree = root.addChildren([
   start,
-  page('/hoje', 'orders:read', today, 'lista'),
+  page('/hoje', todayScopes, today, 'lista'),
   page(
     '/ordens',
     'orders:read',
@@ -158,33 +158,46 @@ const tree = root.addChildren([
     'minimo',
     'maximo',
     'pagina',
+    'repetir',
   ),
   page('/relatorios/$reportId', reportScopes, report),
-  page('/empresas', 'mandates:read', companies),
+  page('/empresas', 'mandates:read', companies, 'busca'),
   page('/empresas/nova', 'mandates:write', editCompany, 'cnpj', 'corrigir', 'rascunho'),
-  page('/empresas/pendencias', 'mandates:read', workList, 'lista', 'dias'),
+  page('/empresas/pendencias', 'mandates:read', workList, 'lista', 'dias', 'pagina'),
   page('/empresas/pessoa', 'mandates:read', person),
   page('/empresas/planilha', 'mandates:write', companySheet),
   page('/empresas/alteracoes/$changeId', 'mandates:read', companyChange),
-  page('/empresas/$cnpj', 'mandates:read', company, 'dia', 'leitura', 'aba'),
+  page(
+    '/empresas/$cnpj',
+    'mandates:read',
+    company,
+    'dia',
+    'leitura',
+    'versao',
+    'aba',
+    'pagina',
+    'ato',
+    'valor',
+    'garantia',
+  ),
   page('/empresas/$cnpj/lancar', 'mandates:write', shortForm, 'tipo', 'item', 'corrigir'),
   page('/empresas/$cnpj/editar', 'mandates:write', editCompany, 'corrigir', 'linha'),
-  page('/cadastros', 'mandates:read', records, 'aba', 'item'),
+  page('/cadastros', 'mandates:read', records, 'aba', 'item', 'busca'),
   page('/cadastros/$tipo', 'mandates:write', editRecord, 'item', 'corrigir'),
   page('/laboratorio', 'quorum:decide', laboratory, 'cnpj'),
   page('/consorcios', 'consorcios:read', consorcios),
   page('/consorcios/$grupo/$cota', 'consorcios:read', quota),
-  page('/indicadores', 'orders:read', insights, 'area', 'dias', 'motivo'),
+  page('/indicadores', 'orders:read', insights, 'area', 'dias', 'motivo', 'por'),
   page('/operacao', 'ops:read', operations),
-  page('/eliminacoes', 'privacy:read', erasures, 'busca', 'item'),
-  page('/dados', 'ops:read', flows, 'tipo', 'nome', 'execucao', 'tabela'),
-  page('/lake', 'lake:read', lake, 'tabela', 'consulta'),
+  page('/eliminacoes', 'privacy:read', erasures, 'aba', 'busca', 'item'),
+  page('/dados', 'ops:read', flows, 'tipo', 'nome', 'execucao', 'tabela', 'pagina', 'motivo'),
+  page('/lake', 'lake:read', lake, 'tabela', 'consulta', 'busca'),
   page('/paineis', 'lake:read', dashboards),
   page('/paineis/$id', 'lake:read', dashboard),
   page('/modelos', 'models:read', models),
   page('/modelos/$model', 'models:read', model, 'decisao'),
   page('/migracao', 'ops:read', migration, 'nome'),
-  page('/administracao', 'ops:read', admin, 'aba', 'item', 'busca'),
+  page('/administracao', 'ops:read', admin, 'aba', 'item', 'busca', 'pagina'),
 ]);
 
 /** Creates the router. Query parameters are plain strings, so that links can be written by hand. */

@@ -1,7 +1,7 @@
+import { readFile } from 'node:fs/promises';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { createCall } from '../src/api/client.ts';
-import { ApiProblem } from '../src/api/problem.ts';
-import { retryWhileInProgress } from '../src/parts/retry-in-progress.ts';
+import { creatingOperations } from '../src/api/idempotency.ts';
 
 afterEach(() => vi.unstubAllGlobals());
 
@@ -73,25 +73,62 @@ describe('API client', () => {
   });
 });
 
-describe('retryWhileInProgress', () => {
-  const running = () => new ApiProblem({ type: 'request-in-progress', status: 409, title: '' });
+describe('a request that creates something', () => {
+  const body = { page: '/ordens', helpful: true };
+  const keysOf = (asked: readonly { init: RequestInit }[]) =>
+    asked.map(({ init }) => new Headers(init.headers).get('idempotency-key'));
 
-  it('retries a request while the API responds with 409 request-in-progress, until it succeeds', async () => {
-    vi.useFakeTimers();
-    let left = 2;
-    const answer = retryWhileInProgress(async () => {
-      if (left-- > 0) throw running();
-      return 'placed';
-    });
-    await vi.advanceTimersByTimeAsync(2_000);
-    expect(await answer).toBe('placed');
+  it('is every operation that accepts an Idempotency-Key, and every other that answers 201 stores by content', async () => {
+    type Described = { parameters?: { name: string }[]; responses: object };
+    const { paths } = JSON.parse(
+      await readFile(new URL('../../surface/current/openapi.json', import.meta.url), 'utf8'),
+    ) as { paths: Record<string, { post?: Described }> };
+    const posts = Object.entries(paths).flatMap(([path, { post }]) =>
+      post ? [{ ...post, name: `POST ${path}` }] : [],
+    );
+    const hasKey = ({ parameters = [] }: Described) =>
+      parameters.some(({ name }) => name === 'Idempotency-Key');
+
+    expect(new Set(posts.filter(hasKey).map(({ name }) => name))).toEqual(creatingOperations);
+    // A file is stored under its hash, and a repeated proposal returns the pending one.
+    expect(
+      posts
+        .filter((post) => '201' in post.responses && !hasKey(post))
+        .map(({ name }) => name)
+        .sort(),
+    ).toEqual([
+      'POST /v1/mandates/changes',
+      'POST /v1/mandates/companies/{cnpj}/documents',
+      'POST /v1/mandates/people/documents',
+      'POST /v1/orders/{orderKey}/authorisations',
+      'POST /v1/orders/{orderKey}/papers',
+      'POST /v1/orders/{orderKey}/review/documents',
+    ]);
   });
 
-  it('does not retry a request that fails with a 500 instead of 409 request-in-progress', async () => {
-    const send = vi.fn(async () => {
-      throw new ApiProblem({ type: 'internal', status: 500, title: '' });
-    });
-    await expect(retryWhileInProgress(send)).rejects.toMatchObject({ type: 'internal' });
-    expect(send).toHaveBeenCalledOnce();
+  it('keeps its key through lost and cut responses, and takes a new one after a success or for another body', async () => {
+    const answers = [
+      () => Promise.reject(new TypeError('Failed to fetch')),
+      () => new Response('{"id": "fb'),
+      () => problem(502, 'Bad gateway'),
+    ];
+    const { asked, call } = answering(() => answers.shift()?.() ?? Response.json({ id: 'fbk_1' }));
+
+    for (const type of ['no-answer', 'no-answer', 'unknown'])
+      await expect(call('POST /v1/feedback', { body })).rejects.toMatchObject({ type });
+    await call('POST /v1/feedback', { body: { ...body, helpful: false } });
+    await call('POST /v1/feedback', { body });
+    await call('POST /v1/feedback', { body });
+
+    const keys = keysOf(asked);
+    expect(keys.map((key) => keys.indexOf(key))).toEqual([0, 0, 0, 3, 0, 5]);
+  });
+
+  it('waits for its first attempt, if that is still running', async () => {
+    const answers = [problem(409, { type: '/problems/request-in-progress' })];
+    const { asked, call } = answering(() => answers.shift() ?? Response.json({ id: 'fbk_1' }));
+
+    expect(await call('POST /v1/feedback', { body })).toEqual({ id: 'fbk_1' });
+    expect(new Set(keysOf(asked)).size).toBe(1);
   });
 });

@@ -1,4 +1,5 @@
 import type { Api } from '../../../src/client/openapi.ts';
+import { creatingOperations, sendOnce } from './idempotency.ts';
 import { ApiProblem, problemOf } from './problem.ts';
 
 type Operation = keyof Api;
@@ -15,7 +16,6 @@ export type CallOptions<O extends Operation> = {
   query?: Query<O>;
   body?: Body<O>;
   headers?: Record<string, string>;
-  idempotencyKey?: string;
   signal?: AbortSignal;
 };
 
@@ -55,40 +55,55 @@ const withSearchInBody = (request: Sent): Sent => {
   return operation && hasText ? { operation, query: undefined, body: Object.fromEntries(given) } : request;
 };
 
-/** Creates an API client that authenticates with the session cookie. Calls `refused` on a 401. */
+const noAnswer = (): ApiProblem => new ApiProblem({ type: 'no-answer', status: 0, title: 'no answer' });
+
+type Request = Sent & Pick<CallOptions<Operation>, 'path' | 'headers' | 'signal'>;
+
+const send = async ({ operation, path = {}, query, body, headers, signal }: Request): Promise<unknown> => {
+  const [method = '', template = ''] = operation.split(' ');
+  const lost = (cause: unknown): never => {
+    throw signal?.aborted ? cause : noAnswer();
+  };
+
+  const response = await fetch(addressOf(template, path, query), {
+    method,
+    headers: {
+      ...headers,
+      accept: 'application/json',
+      'accept-language': 'pt-BR',
+      ...(body === undefined
+        ? {}
+        : { 'content-type': body instanceof Blob ? 'application/octet-stream' : 'application/json' }),
+    },
+    body: body instanceof Blob ? body : JSON.stringify(body),
+    signal,
+    cache: 'no-store',
+    credentials: 'same-origin',
+    redirect: 'error',
+  }).catch(lost);
+  if (!response.ok) throw await problemOf(response);
+
+  return response.status === 204 ? null : response.json().catch(lost);
+};
+
+/**
+ * Creates an API client that authenticates with the session cookie, and gives each request that creates something an
+ * Idempotency-Key. Calls `refused` on a 401.
+ */
 export const createCall =
   ({ refused }: { refused: () => void }): Call =>
-  async (operation, { path = {}, headers, idempotencyKey, signal, ...given } = {}) => {
-    const {
-      query,
-      body,
-      operation: sent,
-    } = withSearchInBody({ operation, query: given.query, body: given.body });
-    const [method = '', template = ''] = sent.split(' ');
-    const response = await fetch(addressOf(template, path, query), {
-      method,
-      headers: {
-        ...headers,
-        accept: 'application/json',
-        'accept-language': 'pt-BR',
-        ...(body === undefined
-          ? {}
-          : { 'content-type': body instanceof Blob ? 'application/octet-stream' : 'application/json' }),
-        ...(idempotencyKey === undefined ? {} : { 'idempotency-key': idempotencyKey }),
-      },
-      body: body instanceof Blob ? body : JSON.stringify(body),
-      signal,
-      cache: 'no-store',
-      credentials: 'same-origin',
-      redirect: 'error',
-    }).catch((cause: unknown) => {
-      if (signal?.aborted) throw cause;
-      throw new ApiProblem({ type: 'no-answer', status: 0, title: 'no answer' });
-    });
-    if (!response.ok) {
-      const problem = await problemOf(response);
-      if (problem.status === 401) refused();
-      throw problem;
+  async (operation, { path, query, body, headers, signal } = {}) => {
+    const request = { ...withSearchInBody({ operation, query, body }), path, headers, signal };
+    const sending = creatingOperations.has(operation)
+      ? sendOnce([operation, path, body], (key) =>
+          send({ ...request, headers: { ...headers, 'idempotency-key': key } }),
+        )
+      : send(request);
+
+    try {
+      return (await sending) as ResponseOf<typeof operation>;
+    } catch (error) {
+      if (error instanceof ApiProblem && error.status === 401) refused();
+      throw error;
     }
-    return (response.status === 204 ? null : await response.json()) as ResponseOf<typeof operation>;
   };

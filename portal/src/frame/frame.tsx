@@ -8,6 +8,7 @@ import { Link, Outlet, useMatches, useNavigate, useParams } from '@tanstack/reac
 import { lazy, type ReactNode, Suspense, useEffect, useState } from 'react';
 import { time } from '../format.ts';
 import { useIsClient } from '../pages/companies/links.tsx';
+import { useErasuresToRepeat } from '../pages/erasures/requests.ts';
 import { useApiQuery } from '../parts/api-query.ts';
 import { Dialog } from '../parts/dialog.tsx';
 import { ButtonLink } from '../parts/links.tsx';
@@ -150,11 +151,14 @@ const useWaiting = (): Partial<Record<Section['to'], number>> => {
     when: !expired && may('ops:read'),
     again: () => 30_000,
   });
+  const erasures = useErasuresToRepeat();
   return {
     '/empresas': changes.data?.items.length ?? 0,
     '/revisao': (reviews.data?.needsReview ?? 0) + (documents.data?.total ?? 0),
     '/relatorios': reports.data?.unread ?? 0,
-    '/operacao': alerts.data?.items.filter(({ acknowledged }) => !acknowledged).length ?? 0,
+    '/operacao':
+      alerts.data?.items.filter(({ acknowledged, silenced }) => !acknowledged && !silenced).length ?? 0,
+    '/eliminacoes': erasures.toRepeat.length,
   };
 };
 

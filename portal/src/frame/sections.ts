@@ -22,13 +22,16 @@ import { useDesk } from '../session/session.tsx';
 /** Either scope opens the reports' pages: `lake:read` covers the results of queries. */
 export const reportScopes = ['reports:read', 'lake:read'] as const;
 
+/** *Hoje* lists the work of the desk, and that of the data protection officer. */
+export const todayScopes = ['orders:read', 'privacy:read'] as const;
+
 /** A bank's customer sees only sections with these scopes, whose API routes can filter their data by customer. */
 const customerScopes = /^(reports|mandates|consorcios|quorum):/;
 
 /** The portal's sections in menu order. Each is shown only to users with its scope. */
 export const sections = [
   { to: '/minhas-ordens', name: 'Suas ordens', scope: 'reports:write', group: null, Icon: IconFileText },
-  { to: '/hoje', name: 'Hoje', scope: 'orders:read', group: null, Icon: IconInbox },
+  { to: '/hoje', name: 'Hoje', scope: todayScopes, group: null, Icon: IconInbox },
   { to: '/ordens', name: 'Ordens', scope: 'orders:read', group: null, Icon: IconFileText },
   { to: '/revisao', name: 'Revisão', scope: 'orders:review', group: null, Icon: IconChecklist },
   { to: '/relatorios', name: 'Relatórios', scope: reportScopes, group: null, Icon: IconReportAnalytics },

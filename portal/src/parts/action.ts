@@ -1,13 +1,17 @@
 import { useQueryClient } from '@tanstack/react-query';
 import { useRef, useState } from 'react';
 import { ApiProblem } from '../api/problem.ts';
+import { isStoredData } from './api-query.ts';
 
 const asProblem = (error: unknown): ApiProblem =>
   error instanceof ApiProblem
     ? error
     : new ApiProblem({ type: 'page', status: 0, title: 'page', detail: String(error) });
 
-/** Wraps an async user action and tracks its state. Calls made while it is running are ignored. */
+/**
+ * Wraps an async user action and tracks its state. Calls made while it is running are ignored. If it edited an outdated
+ * version, the page fetches the current one.
+ */
 export const useAction = <Arguments extends unknown[]>(
   act: (...parts: Arguments) => Promise<void>,
 ): {
@@ -18,6 +22,7 @@ export const useAction = <Arguments extends unknown[]>(
   problem: ApiProblem | undefined;
   clear: () => void;
 } => {
+  const queries = useQueryClient();
   const running = useRef(false);
   const [state, setState] = useState<{ busy: boolean; done: boolean; problem?: ApiProblem }>({
     busy: false,
@@ -32,7 +37,9 @@ export const useAction = <Arguments extends unknown[]>(
       await act(...parts);
       setState({ busy: false, done: true });
     } catch (error) {
-      setState({ busy: false, done: false, problem: asProblem(error) });
+      const problem = asProblem(error);
+      if (problem.reason === 'outdated_version') await queries.invalidateQueries({ predicate: isStoredData });
+      setState({ busy: false, done: false, problem });
     } finally {
       running.current = false;
     }

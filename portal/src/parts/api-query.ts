@@ -19,6 +19,10 @@ type ApiQueryOptions<O extends keyof Api> = Pick<CallOptions<O>, 'path' | 'query
   again?: (answer: ResponseOf<O> | undefined, problem: ApiProblem | null) => number | false;
 };
 
+/** Whether a cached response only reads stored data. Fetching any other again may run a costly query. */
+export const isStoredData = ({ queryKey: [operation] }: { queryKey: readonly unknown[] }): boolean =>
+  String(operation).startsWith('GET ');
+
 /** Fetches the response to an API request. Identical requests on a page are sent once. */
 export const useApiQuery = <O extends keyof Api>(
   operation: O,

@@ -2,7 +2,8 @@ import { Button } from '@mantine/core';
 import type { ReactNode } from 'react';
 import type { ApiProblem } from '../api/problem.ts';
 import { Dialog } from './dialog.tsx';
-import { ProblemNotice } from './problem-notice.tsx';
+import { Violations } from './field.tsx';
+import { FormErrors } from './form-errors.tsx';
 
 /**
  * A confirmation dialog for an irreversible action. The title names the target, and the children state the
@@ -43,7 +44,7 @@ export const Confirm = ({
       </>
     }
   >
-    {children}
-    {problem && <ProblemNotice problem={problem} />}
+    <FormErrors problem={problem} />
+    <Violations value={problem?.violations ?? []}>{children}</Violations>
   </Dialog>
 );

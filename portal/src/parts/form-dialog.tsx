@@ -2,9 +2,7 @@ import { Button } from '@mantine/core';
 import { type ReactNode, useId } from 'react';
 import type { useAction } from './action.ts';
 import { Dialog } from './dialog.tsx';
-import { Violations } from './field.tsx';
 import { Form } from './form.tsx';
-import { FormErrors } from './form-errors.tsx';
 
 /** A dialog with a form, its errors, and a button that sends it. */
 export const FormDialog = ({
@@ -38,12 +36,9 @@ export const FormDialog = ({
         </>
       }
     >
-      <Violations value={send.problem?.violations ?? []}>
-        <Form id={id} send={send.run} className="stack">
-          <FormErrors problem={send.problem} />
-          {children}
-        </Form>
-      </Violations>
+      <Form id={id} send={send.run} problem={send.problem} className="stack">
+        {children}
+      </Form>
     </Dialog>
   );
 };

@@ -1,13 +1,7 @@
-import { type MouseEvent, useEffect, useRef } from 'react';
+import { useEffect, useRef } from 'react';
 import type { ApiProblem, Violation } from '../api/problem.ts';
-import { fieldId } from './field.tsx';
-import { Notice } from './notice.tsx';
 import { ProblemNotice } from './problem-notice.tsx';
-
-const labelOf = (pointer: string): string | null => {
-  const id = CSS.escape(fieldId(pointer));
-  return window.document.querySelector(`label[for="${id}"], #${id}-nome`)?.textContent ?? null;
-};
+import { ViolationList } from './violation-list.tsx';
 
 /**
  * The error summary above a submitted form. It takes the focus when it appears and links to each invalid
@@ -35,38 +29,8 @@ export const FormErrors = ({
       {violations.length === 0 && problem ? (
         <ProblemNotice problem={problem} />
       ) : (
-        <Notice
-          tone="bad"
-          title={violations.length === 1 ? 'Corrija um campo' : `Corrija ${violations.length} pontos`}
-        >
-          <ul className="dotted">
-            {violations.map(({ pointer, text }) => (
-              <li key={`${pointer} ${text}`}>
-                <FieldLink pointer={pointer} />
-                {text}
-              </li>
-            ))}
-          </ul>
-        </Notice>
+        <ViolationList violations={violations} />
       )}
     </div>
-  );
-};
-
-const FieldLink = ({ pointer }: { pointer: string }) => {
-  const label = labelOf(pointer);
-  if (!label) return null;
-  const go = (event: MouseEvent): void => {
-    event.preventDefault();
-    const control = window.document.getElementById(fieldId(pointer));
-    (control?.querySelector<HTMLElement>('input') ?? control)?.focus();
-  };
-  return (
-    <>
-      <a href={`#${fieldId(pointer)}`} onClick={go}>
-        {label}
-      </a>
-      {': '}
-    </>
   );
 };

@@ -2,10 +2,8 @@ import { useCallback, useEffect, useRef, useState } from 'react';
 import { takeOwnRedirect } from './person.ts';
 import { useDesk } from './session.tsx';
 
-/** A form's state, with its last submitted request and that request's Idempotency-Key. */
 type Draft<State> = {
   readonly state: State;
-  readonly sent: { text: string; key: string } | undefined;
   /** The page of a form that is meant to be sent. */
   readonly page?: { readonly title: string; readonly href: string } | undefined;
 };
@@ -81,9 +79,6 @@ const never = (): boolean => false;
  * Form state that survives a reload, back navigation or session expiry until the tab is closed. Starts from
  * the draft saved under `name`, or else from `initial`. Call `forget` after submitting. Closing the tab
  * asks for confirmation only while `isToSend` holds for the state.
- *
- * `keyOf` returns a request's Idempotency-Key. The key stays the same while the request does, so a double
- * click, or a retry after a lost response and a reload, gets the first attempt's result.
  */
 export const useDraft = <State>(
   name: string,
@@ -93,7 +88,6 @@ export const useDraft = <State>(
   const by = useDesk().person.id;
   const [before] = useState(() => draftsOf(by).forms[name] as Draft<State> | undefined);
   const [state, setNow] = useState<State>(() => before?.state ?? initial());
-  const sent = useRef(before?.sent);
   const latest = useRef(state);
   const page = useRef(before?.page);
   const save = useCallback(
@@ -107,7 +101,7 @@ export const useDraft = <State>(
     (next: State): void => {
       latest.current = next;
       setNow(next);
-      save({ state: next, sent: sent.current });
+      save({ state: next });
     },
     [save],
   );
@@ -116,19 +110,8 @@ export const useDraft = <State>(
    * state may be stale.
    */
   const update = (change: (state: State) => State): void => setState(change(latest.current));
-  const keyOf = (content: unknown): string => {
-    const text = JSON.stringify(content);
-    if (sent.current?.text !== text) {
-      sent.current = { text, key: crypto.randomUUID() };
-      save({ state, sent: sent.current });
-    }
-    return sent.current.key;
-  };
-  const forget = (): void => {
-    sent.current = undefined;
-    save(undefined);
-  };
-  return { state, setState, update, keyOf, forget, wasRestored: before !== undefined };
+  const forget = (): void => save(undefined);
+  return { state, setState, update, forget, wasRestored: before !== undefined };
 };
 
 /** Like `useDraft`, for input that is no loss, such as a query or a report's filters. Closing the tab drops it without a warning. */

@@ -1,4 +1,4 @@
-// Keeps CPFs out of page URLs, which the load balancer logs on every reload. A searched CPF is kept in
+// Keeps CPFs and e-mail addresses out of page URLs, which the load balancer logs on every reload. A searched CPF is kept in
 // `sessionStorage`, and the URL has only a placeholder.
 
 const prefix = 'cpf-oculto-';
@@ -14,7 +14,7 @@ const placeholders = (): string[] =>
 
 /** Returns the value to put in the URL: a placeholder if `value` may contain a CPF, otherwise `value` itself. */
 export const hideCpf = (name: string, value: string): string => {
-  if (!personParameters.includes(name) || !mayHaveCpf(value)) return value;
+  if (!personParameters.includes(name) || !(mayHaveCpf(value) || value.includes('@'))) return value;
 
   const known = placeholders().find((key) => window.sessionStorage.getItem(key) === value);
   // The placeholder is random, so that a link copied from another tab cannot resolve to a different CPF in this tab.

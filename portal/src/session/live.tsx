@@ -1,6 +1,7 @@
 import { useQueryClient } from '@tanstack/react-query';
 import { createContext, type ReactNode, useCallback, useContext, useEffect, useState } from 'react';
 import type { OrderPage, OrderSummary } from '../../../src/client/openapi.ts';
+import { isStoredData } from '../parts/api-query.ts';
 import { useDesk } from './session.tsx';
 
 type Live = {
@@ -21,6 +22,8 @@ export const useLive = (): Live => useContext(LiveContext);
 const retryMs = 3_000;
 
 type OrderEvent = { orderKey: string; change: string; order: OrderSummary };
+type RunEvent = { id: string; kind: string; state: string };
+type ChangeEvent = { id: string; resubmits: string | null; companies: string[] };
 
 /** Keeps the page's data current with server-sent events (`GET /v1/events`) while the tab is visible. */
 export const LiveProvider = ({ children }: { children: ReactNode }) => {
@@ -34,7 +37,7 @@ export const LiveProvider = ({ children }: { children: ReactNode }) => {
   useEffect(() => {
     // Do not connect while the tab is hidden, because browsers allow only six connections per host.
     if (expired || !isVisible) return;
-    const source = new EventSource('/v1/events?topics=orders,reports');
+    const source = new EventSource('/v1/events?topics=orders,reports,runs,alerts,changes');
     // Cancel before invalidating: a query's initial request may have started before the event, and its stale
     // result would be kept.
     const refetch = (...queryKey: unknown[]): void =>
@@ -50,9 +53,7 @@ export const LiveProvider = ({ children }: { children: ReactNode }) => {
     source.onopen = () => {
       setLostAt(null);
       // Refetch, because changes made while disconnected are not replayed.
-      void queries.invalidateQueries({
-        predicate: ({ queryKey: [operation] }) => String(operation).startsWith('GET '),
-      });
+      void queries.invalidateQueries({ predicate: isStoredData });
     };
     source.addEventListener('order', ({ data }) => {
       const { orderKey, change, order } = JSON.parse(data) as OrderEvent;
@@ -74,6 +75,37 @@ export const LiveProvider = ({ children }: { children: ReactNode }) => {
     source.addEventListener('report', () => {
       refetch('GET /v1/reports');
       refetch('GET /v1/reports/{reportId}');
+    });
+    // These events can come every second, so a request that is under way is left to finish. A form keeps the record
+    // that it opened.
+    const refresh = (...queryKey: unknown[]): void =>
+      void queries.invalidateQueries(
+        { queryKey, predicate: (query) => !query.queryKey.includes('uncached') },
+        { cancelRefetch: false },
+      );
+    source.addEventListener('run', ({ data }) => {
+      const { id, kind, state } = JSON.parse(data) as RunEvent;
+      refresh('GET /v1/runs/{runId}', { runId: id });
+      if (kind === 'migrate') {
+        refresh('GET /v1/migrations');
+        refresh('GET /v1/migrations/{id}');
+      } else if (state !== 'running') {
+        refresh('GET /v1/flows');
+        refresh('GET /v1/lineage');
+      }
+    });
+    source.addEventListener('alert', () => refresh('GET /v1/alerts'));
+    source.addEventListener('change', ({ data }) => {
+      const { id, resubmits, companies } = JSON.parse(data) as ChangeEvent;
+      refetch('GET /v1/mandates/changes');
+      for (const changeId of resubmits ? [id, resubmits] : [id]) {
+        refresh('GET /v1/mandates/changes/{changeId}', { changeId });
+      }
+      for (const cnpj of companies) {
+        refresh('GET /v1/mandates/companies/{cnpj}', { cnpj });
+        refresh('GET /v1/mandates/companies/{cnpj}/signers', { cnpj });
+        refresh('GET /v1/mandates/companies/{cnpj}/versions', { cnpj });
+      }
     });
     source.addEventListener('reload', () => refetch());
     return () => {

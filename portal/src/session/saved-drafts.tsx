@@ -1,6 +1,7 @@
 import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { type ReactNode, useEffect, useRef, useState } from 'react';
-import type { ApiProblem } from '../api/problem.ts';
+import type { Body } from '../api/client.ts';
+import { ApiProblem } from '../api/problem.ts';
 import { QueryResult } from '../parts/query-result.tsx';
 import { useDraft } from './drafts.ts';
 import { useDesk } from './session.tsx';
@@ -10,7 +11,7 @@ import { useDesk } from './session.tsx';
  * server has not acknowledged yet, which covers a reload or an expired session.
  */
 
-export type Saved = { readonly name: string; readonly content: object | null };
+export type Saved = { readonly name: string; readonly content: object | null; readonly version: string };
 
 const pauseMs = 600;
 
@@ -49,17 +50,64 @@ export const WithSavedDraft = ({
   );
 };
 
+type DraftBody = Omit<Body<'PUT /v1/mandates/drafts/{name}'>, 'basedOn'>;
+
+/** The requests about one draft. Each save carries the version that this window saw last. */
+const useStoredDraft = (name: string, loadedVersion: string) => {
+  const { call } = useDesk();
+  const path = { name };
+  const version = useRef(loadedVersion);
+  const unanswered = useRef<DraftBody>(undefined);
+
+  const put = async (body: DraftBody): Promise<void> => {
+    unanswered.current = body;
+    try {
+      const saved = await call('PUT /v1/mandates/drafts/{name}', {
+        path,
+        body: { ...body, basedOn: version.current },
+      });
+      version.current = saved.version;
+      unanswered.current = undefined;
+    } catch (problem) {
+      const wasRefused = problem instanceof ApiProblem && problem.status >= 400 && problem.status < 500;
+      if (wasRefused) unanswered.current = undefined;
+      throw problem;
+    }
+  };
+
+  return {
+    save: (body: DraftBody): Promise<void> =>
+      inTurn(name, async () => {
+        // A save whose response was lost may have been stored. Repeating it tells this window the version.
+        if (unanswered.current) await put(unanswered.current);
+        await put(body);
+      }),
+    read: (): Promise<object | null> =>
+      inTurn(name, async () => {
+        const found = await call('GET /v1/mandates/drafts/{name}', { path });
+        version.current = found.version;
+        return found.content;
+      }),
+    remove: (): Promise<void> =>
+      inTurn(name, async () => {
+        unanswered.current = undefined;
+        version.current = (await call('DELETE /v1/mandates/drafts/{name}', { path })).version;
+      }),
+  };
+};
+
 export const useSavedDraft = <State extends object>(
-  { name, content }: Saved,
+  { name, content, version }: Saved,
   initial: () => State,
   titleOf: (state: State) => string,
 ) => {
-  const { call } = useDesk();
   const queries = useQueryClient();
   const tab = useDraft<State>(`saved ${name}`, () => (content as State | null) ?? initial());
   const [isRestored, setRestored] = useState(tab.wasRestored || content !== null);
   const [isUnsaved, setUnsaved] = useState(false);
   const [page] = useState(() => window.location.pathname + window.location.search);
+  const [isOutdated, setOutdated] = useState(false);
+  const stored = useStoredDraft(name, version);
   const pending = useRef(tab.wasRestored ? tab.state : undefined);
 
   const save = (): void => {
@@ -67,7 +115,7 @@ export const useSavedDraft = <State extends object>(
     if (!state) return;
 
     const body = { title: titleOf(state).slice(0, 300), page, content: state as Record<string, unknown> };
-    inTurn(name, () => call('PUT /v1/mandates/drafts/{name}', { path: { name }, body })).then(
+    stored.save(body).then(
       () => {
         setUnsaved(false);
         void queries.invalidateQueries({ queryKey: ['GET /v1/mandates/drafts'] });
@@ -75,7 +123,7 @@ export const useSavedDraft = <State extends object>(
         pending.current = undefined;
         tab.forget();
       },
-      () => setUnsaved(true),
+      (problem: ApiProblem) => (problem.reason === 'outdated_version' ? setOutdated(true) : setUnsaved(true)),
     );
   };
   // biome-ignore lint/correctness/useExhaustiveDependencies: saves after each pause in typing
@@ -94,9 +142,7 @@ export const useSavedDraft = <State extends object>(
   const forget = async (): Promise<void> => {
     pending.current = undefined;
     tab.forget();
-    await inTurn(name, () => call('DELETE /v1/mandates/drafts/{name}', { path: { name } })).catch(
-      () => undefined,
-    );
+    await stored.remove().catch(() => undefined);
   };
   const discard = async (): Promise<void> => {
     tab.setState(initial());
@@ -104,5 +150,18 @@ export const useSavedDraft = <State extends object>(
     setRestored(false);
   };
 
-  return { state: tab.state, update, forget, discard, isRestored, isUnsaved };
+  /** Ends a conflict with another window, by taking that window's draft or by replacing it. */
+  const settle = async (winner: 'other' | 'own'): Promise<void> => {
+    const other = await stored.read().catch(() => undefined);
+    if (other === undefined) return setUnsaved(true);
+
+    setOutdated(false);
+    if (winner === 'own') return save();
+
+    pending.current = undefined;
+    tab.setState((other as State | null) ?? initial());
+    tab.forget();
+  };
+
+  return { state: tab.state, update, forget, discard, settle, isRestored, isUnsaved, isOutdated };
 };

@@ -3,7 +3,7 @@ import type { ApiProblem } from '../api/problem.ts';
 type Words = { title: string; advice?: string };
 
 const byType: Record<string, Words> = {
-  'validation-failed': { title: 'Há campos a corrigir', advice: 'Veja o que está apontado em cada campo.' },
+  'validation-failed': { title: 'Um valor informado não foi aceito' },
   'malformed-body': { title: 'O pedido não pôde ser lido' },
   'malformed-request': { title: 'O pedido não pôde ser lido' },
   'request-timeout': {
@@ -92,6 +92,20 @@ const byReason: Record<string, Words> = {
   id_taken: {
     title: 'Um id do arquivo é de outra pessoa',
     advice: 'Troque os ids no arquivo para importar uma cópia.',
+  },
+  outdated_version: {
+    title: 'Isto foi alterado em outra janela',
+    advice: 'Nada foi gravado. A página mostra agora a versão atual: confira, e repita a sua alteração.',
+  },
+  too_many: {
+    title: 'Você chegou ao limite de itens salvos',
+    advice: 'Exclua um dos seus, e tente de novo.',
+  },
+  alert_taken: { title: 'Outra pessoa assumiu este alerta enquanto você olhava' },
+  alert_resolved: { title: 'Este alerta já foi resolvido' },
+  shared_reference: {
+    title: 'Este número de pedido foi usado para mais de uma pessoa',
+    advice: 'Informe o CPF do titular.',
   },
   no_deadline: { title: 'Esta ordem não tem prazo correndo' },
   notified_recently: { title: 'Já houve um aviso há menos de 10 minutos' },

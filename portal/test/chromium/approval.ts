@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import type { MandateChange } from '../../../src/client/openapi.ts';
 import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
 import { paperFile } from '../sample-papers.ts';
-import { as, button, desk, go, inaccessible, page, showOnLaptop, verdict } from './fixture.ts';
+import { as, button, desk, go, inaccessible, page, showOnLaptop, verdict, wrongInEveryLook } from './fixture.ts';
 
 const cnpj = cnpjNumber(87);
 const name = 'Móveis Vale do Cedro Ltda';
@@ -147,7 +147,7 @@ export const approvalTests = (): void => {
     await page.getByText('passa a assinar sem revisão').waitFor();
     expect(await page.getByText('Quem pode assinar não muda').count()).toBe(0);
     await showOnLaptop('portal-doubt-approval');
-    expect.soft(await inaccessible()).toEqual([]);
+    expect.soft(await wrongInEveryLook('ticked-doubt')).toEqual([]);
     await approveAndOpenCompany();
     expect(await page.locator('.notice').getByText(doubt).count()).toBe(0);
   });

@@ -28,23 +28,24 @@ export const erasureTests = (): void => {
     await lastro('erase', '82640193740', '--reference', 'LGPD-205');
     await load('1,82640193740', '2,82640193740');
 
-    await as('Renata Prado', '/eliminacoes');
+    await as('Elisa Fontes', '/eliminacoes');
     await button('LGPD-205').click();
     for (const text of ['Chegaram dados novos', '1 registro barrado', '1 registro novo, gravado'])
-      await page.getByText(text).waitFor();
+      await page.getByRole('complementary').getByText(text).waitFor();
     expect(await inaccessible()).toEqual([]);
 
-    await page.getByText(/^Hoje as cargas descartam os registros eliminados/).waitFor();
+    await page.getByText(/^As cargas barram os registros eliminados que a origem reenvia/).waitFor();
     await showOnLaptop('erasures');
 
     await lastro('erase', '82640193740', '--reference', 'LGPD-205');
     await page.reload();
-    await page.getByRole('cell', { name: 'Eliminado de novo' }).waitFor();
+    await page.getByText('Eliminado de novo').waitFor();
     expect(await page.getByText(/Chegaram dados novos|repita a eliminação/).count()).toBe(0);
     await showOnLaptop('erased-again');
 
-    await page.getByLabel('Motivo').fill('Abriu nova conta');
     await button('Voltar a aceitar os registros').click();
+    await page.getByLabel('Motivo').fill('Abriu nova conta');
+    await button('Voltar a aceitar').click();
     await page.getByText('Reenvios liberados por').waitFor();
   });
 };

@@ -21,9 +21,11 @@ export const failureTests = (): void => {
       labels: {},
       since: new Date().toISOString(),
       acknowledged: null,
+      silenceIds: [],
     };
-    const queue = { queue: 'delivery', waiting: 123_456, deferred: 0, active: 0, dead: 12_345 };
-    const operations = { at: alert.since, onCall: [], partners: [], sources: [] };
+    const failures = [{ error: `no response from ${alert.description}`, lastAt: alert.since }];
+    const queue = { queue: 'delivery', waiting: 123_456, deferred: 0, active: 0, dead: 12_345, failures };
+    const operations = { at: alert.since, onCall: [], silences: [], partners: [], sources: [] };
     await page.route('**/v1/operations', (route) =>
       route.fulfill({ json: { ...operations, alerts: [alert], queues: [queue] } }),
     );

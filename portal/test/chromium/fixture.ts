@@ -43,7 +43,7 @@ const buildPortal = async (): Promise<void> => {
   await build({ root, logLevel: 'silent' });
 };
 
-const PORTAL_SCOPE = `${parseConfig({}).PORTAL_SCOPE} orders:contacts mandates:read mandates:write mandates:approve`;
+const PORTAL_SCOPE = `${parseConfig({}).PORTAL_SCOPE} orders:contacts mandates:read mandates:write mandates:approve privacy:read privacy:write`;
 
 /** Opens a new installation: no partner system, no mail, and nothing stored. */
 export const openEmptyFixture = (): Promise<void> => openInstallation({ PARTNERS_URL: '' });
@@ -353,6 +353,23 @@ export const inaccessible = async ({ isThorough = isCrashSuite } = {}): Promise<
     await page.screenshot({ path: join(process.env.SCREENSHOTS, `${calls}.png`), fullPage: true });
   for (const look of isThorough ? looks : looks.slice(turn, turn + 1))
     found.push(...(await wrong(look, withAxe)));
+  await page.setViewportSize({ width: wide, height: 800 });
+  return found;
+};
+
+/** Returns the page's problems on a laptop and on a phone, in both themes. With `SCREENSHOTS`, saves the four pictures. */
+export const wrongInEveryLook = async (picture: string): Promise<string[]> => {
+  const found: string[] = [];
+  for (const width of [390, 1_366]) {
+    for (const colorScheme of ['dark', 'light'] as const) {
+      found.push(...(await wrong({ width, colorScheme }, (width === 390) === (colorScheme === 'dark'))));
+      if (process.env.SCREENSHOTS) {
+        const path = join(process.env.SCREENSHOTS, `${picture}-${width}-${colorScheme}.png`);
+        await page.screenshot({ path, fullPage: true });
+      }
+    }
+  }
+
   await page.setViewportSize({ width: wide, height: 800 });
   return found;
 };

@@ -65,7 +65,7 @@ const addresses = async (values: Record<string, string>): Promise<string[]> => {
 };
 
 /** Opens a page, and waits until its code and data have arrived. */
-const openLoaded = async (address: string): Promise<void> => {
+export const openLoaded = async (address: string): Promise<void> => {
   await go('/nada');
   await heading('Página não encontrada').waitFor();
 

@@ -87,7 +87,7 @@ const decisionTests = (): void => {
     await button('Mais ações').click();
     await page.getByRole('menuitem', { name: 'Retirar' }).click();
     await button('Retirar ordem').click();
-    await page.getByText('Escreva o motivo da retirada.').waitFor();
+    await page.getByText('Escreva o motivo da retirada.', { exact: true }).waitFor();
     expect(await inaccessible()).toEqual([]);
     await page.getByRole('textbox', { name: 'Motivo' }).fill('O cliente desistiu.');
     await button('Retirar ordem').click();

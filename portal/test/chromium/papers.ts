@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { cnpjNumber } from '../../../test/services/builders/document-numbers.ts';
 import { articles, helena, lucia, otavio, paperFile, paulo, powerOfAttorney } from '../sample-papers.ts';
-import { actOn, add, box, fillClause, giveRole, line, step } from './editor.ts';
+import { actOn, add, box, fillClause, giveRole, step } from './editor.ts';
 import { as, button, inaccessible, link, newPaper, page, verdict } from './fixture.ts';
 
 export const section = (title: string | RegExp) =>
@@ -128,9 +128,6 @@ export const paperTests = (): void => {
 
     await as('Ana Moreira', change);
     await link('Corrigir e reenviar').click();
-    await line(/^Procuração.*Não consta do documento/)
-      .getByRole('button')
-      .click();
     await page.getByText('Não consta do documento', { exact: true }).waitFor();
     await page.getByLabel('Valor máximo').fill('500.000');
     await page.getByText('Não consta do documento', { exact: true }).waitFor({ state: 'detached' });

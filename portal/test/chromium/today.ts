@@ -7,7 +7,7 @@ import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-
 import { company } from '../../../test/services/builders/sample-company.ts';
 import { isoDay } from '../../src/format.ts';
 import { approve } from './companies.ts';
-import { box, edit } from './editor.ts';
+import { box } from './editor.ts';
 import { as, button, desk, go, inaccessible, link, newPaper, page } from './fixture.ts';
 
 const tasks = (name: string) => page.getByRole('region', { name });
@@ -66,7 +66,7 @@ export const todayTests = (): void => {
     await as('Ana Moreira', companyPage);
     await page.getByText('Recusada por Bruno Tavares: O teto é 200 mil').waitFor();
     await correct('O teto é 200 mil');
-    await edit('Procuração de');
+    expect(await box('Outorgado 1').getByLabel('Nome').inputValue()).toBe('Tiago Leite');
     expect(await page.getByLabel('Valor máximo').inputValue()).toBe('300.000,00');
     expect(await inaccessible()).toEqual([]);
     await page.getByLabel('Valor máximo').fill('200.000');

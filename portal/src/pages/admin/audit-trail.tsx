@@ -1,10 +1,11 @@
 import { Button, TextInput } from '@mantine/core';
 import { getRouteApi, Link } from '@tanstack/react-router';
-import { useState } from 'react';
+import { useEffect, useState } from 'react';
 import type { ResponseOf } from '../../api/client.ts';
 import { instantInWords, shortInstant } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { Form } from '../../parts/form.tsx';
+import { useInAddress } from '../../parts/in-address.ts';
 import { QueryResult } from '../../parts/query-result.tsx';
 import { StateWord } from '../../parts/state.tsx';
 import { type Column, Table } from '../../parts/table.tsx';
@@ -18,15 +19,18 @@ type Entry = ResponseOf<'GET /v1/audit'>['items'][number];
 export const AuditTrail = ({ wanted }: { wanted: string }) => {
   const navigate = route.useNavigate();
   const [text, setText] = useState(wanted);
-  const [cursor, setCursor] = useState<string>();
+  const [cursor, setCursor] = useInAddress('pagina');
+  useEffect(() => setText(wanted), [wanted]);
   const trail = useApiQuery('GET /v1/audit', {
     query: { limit: 50, q: wanted, cursor },
     keep: true,
   });
   const { data } = trail;
   const search = (): void => {
-    setCursor(undefined);
-    void navigate({ search: (before) => ({ ...before, busca: text.trim() }), replace: true });
+    void navigate({
+      search: (before) => ({ ...before, busca: text.trim(), pagina: undefined }),
+      replace: true,
+    });
   };
   const next = data?.next;
   return (
@@ -66,13 +70,18 @@ export const AuditTrail = ({ wanted }: { wanted: string }) => {
           />
         )}
       </QueryResult>
-      {next && (
-        <div>
+      <div className="actions">
+        {cursor && (
+          <Button variant="subtle" size="xs" onClick={() => setCursor('')}>
+            Mais novos
+          </Button>
+        )}
+        {next && (
           <Button variant="subtle" size="xs" onClick={() => setCursor(next)}>
             Mais antigos
           </Button>
-        </div>
-      )}
+        )}
+      </div>
     </>
   );
 };

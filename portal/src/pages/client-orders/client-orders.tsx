@@ -8,6 +8,7 @@ import { skippedItemsWords } from '../../../../src/shared/wording/skipped-items.
 import type { ApiProblem } from '../../api/problem.ts';
 import { count, document, startOfDay } from '../../format.ts';
 import { useAction } from '../../parts/action.ts';
+import { badPeriod, refuse } from '../../parts/checks.ts';
 import { SelectField, TextField } from '../../parts/field.tsx';
 import { Form } from '../../parts/form.tsx';
 import { Page } from '../../parts/page.tsx';
@@ -73,16 +74,16 @@ const Filters = () => {
   const [contrato, setContract] = useState(search.contrato ?? '');
   const [de, setFirst] = useState(search.de ?? '');
   const [ate, setLast] = useState(search.ate ?? '');
+  const apply = useAction(async () => {
+    refuse(badPeriod(['/from', de], ['/to', ate]));
+    await navigate({ search: { ...search, contrato, de, ate } });
+  });
 
   return (
-    <Form
-      send={() => navigate({ search: { ...search, contrato, de, ate } })}
-      className={styles.filters}
-      aria-label="Filtros"
-    >
-      <TextField label="Contrato" value={contrato} onChange={setContract} />
-      <TextField label="Criadas de" type="date" value={de} onChange={setFirst} />
-      <TextField label="Criadas até" type="date" value={ate} onChange={setLast} />
+    <Form send={apply.run} problem={apply.problem} className={styles.filters} aria-label="Filtros">
+      <TextField label="Contrato" pointer="/contract" value={contrato} onChange={setContract} />
+      <TextField label="Criadas de" pointer="/from" type="date" value={de} onChange={setFirst} />
+      <TextField label="Criadas até" pointer="/to" type="date" value={ate} onChange={setLast} />
       <Button type="submit" variant="default">
         Filtrar
       </Button>

@@ -1,7 +1,8 @@
 import { Button } from '@mantine/core';
-import { getRouteApi } from '@tanstack/react-router';
+import { getRouteApi, Link } from '@tanstack/react-router';
 import { useState } from 'react';
 import type { MandateChange } from '../../../../src/client/openapi.ts';
+import { reasonWords } from '../../../../src/shared/wording/erased-seat.ts';
 import { quantity } from '../../../../src/shared/wording/formats.ts';
 import { instantInWords } from '../../format.ts';
 import { useChange } from '../../parts/action.ts';
@@ -80,7 +81,7 @@ const Change = ({ change, reload }: Props) => {
     >
       <div className={styles.review}>
         <Standing change={change} isOwn={isContributor} />
-        {status === 'rejected' && may('mandates:write') && (
+        {status === 'rejected' && (change.resubmittedAs || may('mandates:write')) && (
           <div className="actions">
             <CorrectButton change={change} />
           </div>
@@ -157,7 +158,10 @@ const Resubmission = ({ change: { resubmits, records, names } }: { change: Manda
     <Section title="O que mudou desde a recusa">
       <p className="soft">
         {resubmits.decidedBy && `${colleagueName(resubmits.decidedBy)} recusou: `}
-        {resubmits.note}
+        {reasonWords(resubmits.note ?? '')}{' '}
+        <Link to="/empresas/alteracoes/$changeId" params={{ changeId: resubmits.id }}>
+          Ver a proposta recusada
+        </Link>
       </p>
       {records[0]?.kind === 'companies' && <Differences differences={resubmits.differences} names={known} />}
     </Section>
@@ -184,7 +188,7 @@ const Standing = ({ change, isOwn }: { change: MandateChange; isOwn: boolean }) 
       tone={status === 'approved' ? 'good' : 'off'}
       title={`${status === 'approved' ? 'Aprovada' : ending} por ${decidedBy?.name ?? decidedBy?.id}`}
     >
-      <p>{[decidedAt && instantInWords(decidedAt), note].filter(Boolean).join(': ')}</p>
+      <p>{[decidedAt && instantInWords(decidedAt), note && reasonWords(note)].filter(Boolean).join(': ')}</p>
       {status === 'approved' && first?.kind === 'companies' && (
         <CompanyLink cnpj={first.key} name={`Ver ${first.name}`} />
       )}
@@ -266,6 +270,7 @@ const Decision = ({
           <p>O cadastro fica como está.{!isOwn && ' Quem propôs verá a justificativa e poderá corrigir.'}</p>
           <AreaField
             label="Justificativa"
+            pointer="/reason"
             required={false}
             maxLength={4_000}
             value={note}

@@ -1,13 +1,14 @@
 import { Button } from '@mantine/core';
 import { useState } from 'react';
 import type { SignatureCheck } from '../../../../src/client/openapi.ts';
+import { violationText } from '../../../../src/shared/wording/violations/violations.ts';
 import { centsOf } from '../../format.ts';
 import { useAction } from '../../parts/action.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
+import { blank, mistakeIf, refuse } from '../../parts/checks.ts';
 import { MoneyField, SelectField } from '../../parts/field.tsx';
 import { Form } from '../../parts/form.tsx';
 import { Notice } from '../../parts/notice.tsx';
-import { ProblemNotice } from '../../parts/problem-notice.tsx';
 import { Section } from '../../parts/section.tsx';
 import { PdfDrop } from '../../parts/signed-pdf/pdf-drop.tsx';
 import { PdfSigners } from '../../parts/signed-pdf/pdf-signers.tsx';
@@ -24,18 +25,24 @@ export const CheckDocument = ({ cnpj }: { cnpj: string }) => {
   const [answer, setAnswer] = useState<{ asked: Asked; check: SignatureCheck }>();
   const { power, amount, file } = asked;
   const cents = centsOf(amount);
-  const isReady = power !== '' && cents !== null && file !== undefined;
   const check = useAction(async () => {
-    if (!isReady) return;
+    refuse(
+      blank('/power', power),
+      mistakeIf(cents === null, '/amount', violationText('amount')),
+      mistakeIf(!file, '/file', 'Escolha o PDF assinado.'),
+    );
+    if (cents === null || !file) return;
+
     const query = { company: cnpj, power, amount: (cents / 100).toFixed(2) };
     setAnswer({ asked, check: await call('POST /v1/signatures/check', { query, body: file }) });
   });
   return (
     <Section title="Conferir um PDF assinado">
-      <Form send={check.run} className="pdf-stack">
+      <Form send={check.run} problem={check.problem} className="pdf-stack">
         <div className="columns">
           <SelectField
             label="Ato assinado"
+            pointer="/power"
             value={power}
             onChange={(value) => setAsked({ ...asked, power: value })}
             options={(catalog?.powers ?? []).map(({ record }) => ({ value: record.key, name: record.name }))}
@@ -43,6 +50,7 @@ export const CheckDocument = ({ cnpj }: { cnpj: string }) => {
           />
           <MoneyField
             label="Valor do ato"
+            pointer="/amount"
             value={amount}
             onChange={(value) => setAsked({ ...asked, amount: value })}
           />
@@ -57,11 +65,10 @@ export const CheckDocument = ({ cnpj }: { cnpj: string }) => {
           {file?.name ?? 'Arraste para cá o PDF assinado. Ele não fica guardado.'}
         </PdfDrop>
         <div>
-          <Button type="submit" variant="default" disabled={!isReady} loading={check.busy}>
+          <Button type="submit" variant="default" loading={check.busy}>
             Conferir assinaturas
           </Button>
         </div>
-        {check.problem && <ProblemNotice problem={check.problem} />}
         {answer?.asked === asked && <Result check={answer.check} />}
       </Form>
     </Section>

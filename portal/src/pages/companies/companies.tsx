@@ -3,11 +3,11 @@ import { useDebouncedValue } from '@mantine/hooks';
 import IconBuilding from '@tabler/icons-react/icons/IconBuilding';
 import IconSearch from '@tabler/icons-react/icons/IconSearch';
 import { Link, Navigate } from '@tanstack/react-router';
-import { useState } from 'react';
 import type { ResponseOf } from '../../api/client.ts';
 import { date, document, shortInstant } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { useFound } from '../../parts/found.ts';
+import { useInAddress } from '../../parts/in-address.ts';
 import { ButtonLink } from '../../parts/links.tsx';
 import { Page } from '../../parts/page.tsx';
 import { QueryResult } from '../../parts/query-result.tsx';
@@ -20,11 +20,11 @@ import { UnstoredCompanies } from './unstored.tsx';
 
 type Found = ResponseOf<'POST /v1/mandates/search'>;
 
-/** Searches companies and people. The search text stays out of the URL, because it may be a CPF. */
+/** Searches companies and people. */
 export const CompaniesPage = () => {
   const { may } = useDesk();
   const isClient = useIsClient();
-  const [text, setText] = useState('');
+  const [text, setText] = useInAddress('busca');
   const [q] = useDebouncedValue(text.trim(), 250);
   const found = useApiQuery('POST /v1/mandates/search', { body: { q }, keep: true });
   const desk = useFound(text, 20);

@@ -2,7 +2,7 @@ import { getRouteApi, Link } from '@tanstack/react-router';
 import type { CompanyMandate, OrderSummary } from '../../../../src/client/openapi.ts';
 import { money } from '../../../../src/shared/wording/formats.ts';
 import type { Names } from '../../../../src/shared/wording/mandates.ts';
-import { date, day, document, isoDay, shortInstant } from '../../format.ts';
+import { date, document, shortInstant } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { Documents, useUpload } from '../../parts/documents.tsx';
 import { Notice } from '../../parts/notice.tsx';
@@ -17,6 +17,7 @@ import { stateWords } from '../../words/order-state.ts';
 import { CheckDocument } from './check-document.tsx';
 import { useClauseNames } from './clause-names.ts';
 import { Doubts } from './doubts.tsx';
+import { History, VersionNotice } from './history.tsx';
 import { Instruments } from './instruments.tsx';
 import { Lapses } from './lapses.tsx';
 import { companiesLink, documentAddress, useIsClient } from './links.tsx';
@@ -26,7 +27,7 @@ import { Approvals } from './record-sections.tsx';
 import { RejectedChanges } from './rejected.tsx';
 import { Rulebook } from './rulebook.tsx';
 import { SigningTable } from './signing-table.tsx';
-import { asStored, readingOf, readings, StatementButton } from './statement.tsx';
+import { readingOf, readings, StatementButton } from './statement.tsx';
 import { Summary } from './summary.tsx';
 import { WhoSigns } from './who-signs.tsx';
 import { namesWith } from './words/phrases.ts';
@@ -44,11 +45,12 @@ const tabs = [
 /** A company's page. It opens with its clauses and people, beside the question of who signs an act. */
 export const CompanyPage = () => {
   const { cnpj } = route.useParams();
-  const { dia, leitura, aba } = route.useSearch();
+  const search = route.useSearch();
+  const { dia, leitura, versao, aba } = search;
   const isClient = useIsClient();
   const { data, error, isLoading, refetch } = useApiQuery('GET /v1/mandates/companies/{cnpj}', {
     path: { cnpj },
-    query: { day: dia, reading: readingOf(leitura) },
+    query: { day: dia, reading: readingOf(leitura), version: Number(versao) || undefined },
     keep: true,
   });
   const clauses = useClauseNames();
@@ -57,7 +59,7 @@ export const CompanyPage = () => {
     return (
       <Page title={document(cnpj)} above={companiesLink}>
         <Waiting for="Carregando a empresa" while={isLoading} />
-        {error?.status === 404 ? (
+        {error?.status === 404 && !versao ? (
           <NotStored cnpj={cnpj} dia={readingOf(leitura) === 'stored' ? dia : undefined} mayEdit={mayEdit} />
         ) : (
           error && <ProblemNotice problem={error} retry={refetch} />
@@ -82,20 +84,24 @@ export const CompanyPage = () => {
       about={document(record.cnpj)}
       actions={
         <>
-          <StatementButton view={data} />
+          {!versao && <StatementButton view={data} />}
           {mayEdit && <NewPaperMenu cnpj={cnpj} />}
         </>
       }
       panel={<WhoSigns view={data} />}
     >
-      <Notices view={data} isOtherDay={dia !== undefined} />
+      {versao ? (
+        <VersionNotice view={data} names={names} />
+      ) : (
+        <Notices view={data} isOtherDay={dia !== undefined} />
+      )}
       <nav className="tabs" aria-label="Partes do cadastro">
         {tabs.map(([name, label]) => (
           <Link
             key={label}
             to="/empresas/$cnpj"
             params={{ cnpj }}
-            search={{ dia, leitura, aba: name }}
+            search={{ ...search, aba: name, pagina: undefined }}
             activeOptions={{ exact: true }}
             replace
           >
@@ -110,7 +116,7 @@ export const CompanyPage = () => {
       {(tab === 'regras' || (isClient && !tab)) && <CompanyDocuments view={data} isClient={isClient} />}
       {tab === 'ordens' && <Orders view={data} isClient={isClient} />}
       {tab === 'ordens' && !isClient && <CheckDocument cnpj={cnpj} />}
-      {tab === 'historico' && <History view={data} />}
+      {tab === 'historico' && <History view={data} names={names} />}
     </Page>
   );
 };
@@ -286,40 +292,3 @@ const Orders = ({
     </Section>
   );
 };
-
-const History = ({ view: { record, history } }: { view: CompanyMandate }) => (
-  <Section title="Histórico">
-    <ul className="lines mandate-lines">
-      {history.map(
-        ({ version: number, since, author, approver, reason, document: sha256, isErased, isCorrection }) => (
-          <li key={number}>
-            <Link
-              to="/empresas/$cnpj"
-              params={{ cnpj: record.cnpj }}
-              search={{ dia: isoDay(new Date(since)), leitura: asStored }}
-            >
-              Versão {number}, {day(since)}
-            </Link>
-            {isCorrection && <small>Correção de erro de digitação</small>}
-            {reason && <p>{reason}</p>}
-            {author && (
-              <small>
-                {approver
-                  ? `Proposta por ${author.name ?? author.id}, aprovada por ${approver.name ?? approver.id}`
-                  : `Aplicada por ${author.id}, na linha de comando`}
-                {isErased && '. Teve dados pessoais apagados'}
-              </small>
-            )}
-            {sha256 && (
-              <small>
-                <a href={documentAddress(record.cnpj, sha256)} download>
-                  Documento da versão {number}
-                </a>
-              </small>
-            )}
-          </li>
-        ),
-      )}
-    </ul>
-  </Section>
-);

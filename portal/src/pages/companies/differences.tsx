@@ -1,4 +1,5 @@
 import type { MandatePreview } from '../../../../src/client/openapi.ts';
+import { withMaskedCpfs } from '../../../../src/shared/wording/documents.ts';
 import { instrumentName, type Names } from '../../../../src/shared/wording/mandates.ts';
 import { StateWord } from '../../parts/state.tsx';
 import { unbroken } from '../../parts/unbroken.tsx';
@@ -25,20 +26,24 @@ const OldAndNew = ({ before, after }: { before: string; after: string }) => (
   </>
 );
 
-const Line = ({ section, before, after, names }: Difference & { names: Names }) => {
+type Shown = { names: Names; hide: (text: string) => string };
+
+const Line = ({ section, before, after, names, hide }: Difference & Shown) => {
   const changes = before && after && fieldChanges(before, after, names);
   if (changes)
     return (
-      <Row subject={subjectOf(section, after, names)}>
+      <Row subject={hide(subjectOf(section, after, names))}>
         {changes.map((change) => (
           <p key={change.label}>
-            {change.label}: <OldAndNew {...change} />
+            {change.label}: <OldAndNew before={hide(change.before)} after={hide(change.after)} />
           </p>
         ))}
       </Row>
     );
 
-  const [old, next] = [before, after].map((item) => item && (itemWords(section, item, names) || 'em branco'));
+  const [old, next] = [before, after].map(
+    (item) => item && hide(itemWords(section, item, names) || 'em branco'),
+  );
   return (
     <li className={`${styles.row} ${styles.entry}`}>
       {old && next ? (
@@ -52,10 +57,23 @@ const Line = ({ section, before, after, names }: Difference & { names: Names }) 
 };
 
 /** Lists what enters and leaves a company's record. An edited entry shows only the fields that change. */
-export const Differences = ({ differences, names }: { differences: readonly Difference[]; names: Names }) => (
+export const Differences = ({
+  differences,
+  names,
+  masksCpfs = false,
+}: {
+  differences: readonly Difference[];
+  names: Names;
+  masksCpfs?: boolean;
+}) => (
   <ul aria-label="Diferenças">
     {differences.map((difference) => (
-      <Line key={JSON.stringify(difference)} {...difference} names={names} />
+      <Line
+        key={JSON.stringify(difference)}
+        {...difference}
+        names={names}
+        hide={masksCpfs ? withMaskedCpfs : (text) => text}
+      />
     ))}
   </ul>
 );

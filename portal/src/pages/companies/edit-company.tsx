@@ -8,7 +8,6 @@ import { Page } from '../../parts/page.tsx';
 import { QueryResult } from '../../parts/query-result.tsx';
 import { Section } from '../../parts/section.tsx';
 import { type Saved, WithSavedDraft } from '../../session/saved-drafts.tsx';
-import { absentValues } from './change-papers.ts';
 import { formOf, type List, newForm, tables } from './editor/company-form.ts';
 import { DraftSigning } from './editor/draft-signing.tsx';
 import { OneLine, Steps, steps, WholeRecord } from './editor/layouts.tsx';
@@ -22,7 +21,7 @@ import { lineKey } from './proposal/entry-key.ts';
 import { instrumentCiting, withDocument, withHeader } from './proposal/from-paper.ts';
 import { ProposalPage } from './proposal/proposal-page.tsx';
 import { useProposal } from './proposal/use-proposal.ts';
-import { type Rejected, RejectionNotice, useRejected } from './rejected.tsx';
+import { lineForm, type Rejected, useRejected } from './rejected.tsx';
 
 type Line = { key: string; list: List };
 
@@ -142,7 +141,7 @@ const CompanyForm = (props: Props) => {
   const { view, rejected, saved, line } = props;
   const { cnpj } = useSearch({ strict: false });
   const proposal = useProposal<CompanyDraft & { kind: string }>({
-    saved,
+    saved: { ...saved, rejected, origin: line && { kind: lineForm, item: line.key, keepsState: false } },
     view,
     title: titleOf(props),
     initial: () => initialDraft(props, cnpj),
@@ -169,8 +168,6 @@ const CompanyForm = (props: Props) => {
       version={version}
       choices={choices}
       isCorrection={asksKind && kind === 'correction'}
-      doubted={rejected && absentValues(rejected, proposal.paper, view)}
-      resubmits={rejected?.id}
       unanswered={[...unclassified, ...openQuestions(record, form, choices)]}
       onNext={hasSteps && step < steps.length - 1 ? () => setStep(step + 1) : undefined}
       onDocument={(reference) => {
@@ -178,7 +175,6 @@ const CompanyForm = (props: Props) => {
         return !view;
       }}
       draftAction={hasSteps && <AnotherCompany />}
-      lead={rejected && <RejectionNotice change={rejected} />}
       effects={
         (!view || asksKind) && (
           <Section title="Como fica">

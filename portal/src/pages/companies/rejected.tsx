@@ -1,12 +1,15 @@
 import { Link, useSearch } from '@tanstack/react-router';
-import type { MandateChange, MandateChangeSummary } from '../../../../src/client/openapi.ts';
+import type { MandateChange, MandateChangeSummary, ProposalForm } from '../../../../src/client/openapi.ts';
+import { reasonWords } from '../../../../src/shared/wording/erased-seat.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { ButtonLink } from '../../parts/links.tsx';
 import { Notice } from '../../parts/notice.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { recordKinds } from '../records/kinds.ts';
 import { useIsClient } from './links.tsx';
-import { revocationIn } from './proposal/rejected-revocation.ts';
+
+/** The `kind` of the form that edits one line of a record. */
+export const lineForm = 'linha';
 
 const rejectedBy = ({ decidedBy }: MandateChangeSummary): string =>
   `Recusada por ${decidedBy?.name ?? decidedBy?.id}`;
@@ -22,7 +25,7 @@ export const RejectedChanges = ({ cnpj }: { cnpj: string }) => {
     .map((change) => (
       <Notice key={change.id} tone="bad" title="Uma alteração sua foi recusada">
         <p>
-          {rejectedBy(change)}: {change.note}
+          {rejectedBy(change)}: {reasonWords(change.note ?? '')}
         </p>
         <Link to="/empresas/alteracoes/$changeId" params={{ changeId: change.id }}>
           Ver e corrigir
@@ -31,11 +34,30 @@ export const RejectedChanges = ({ cnpj }: { cnpj: string }) => {
     ));
 };
 
+/**
+ * Returns the short form that a rejected change came from. A form that holds the whole record cannot be reopened on a
+ * later version, so the editor then takes its place.
+ */
+const shortFormOf = ({ form, version }: Rejected['correction']): ProposalForm | undefined => {
+  const basedOn = (form?.content as { form?: { version?: number } } | undefined)?.form?.version ?? version;
+  return form?.content && basedOn === version ? form : undefined;
+};
+
 /** Opens the form of a rejected change with what it proposed. A change of several records came from a spreadsheet. */
 export const CorrectButton = ({ change }: { change: MandateChange }) => {
   const { id: corrigir, records, correction } = change;
   const [record] = records;
   const label = 'Corrigir e reenviar';
+  if (change.resubmittedAs)
+    return (
+      <ButtonLink
+        to="/empresas/alteracoes/$changeId"
+        params={{ changeId: change.resubmittedAs }}
+        variant="default"
+      >
+        Ver a proposta corrigida
+      </ButtonLink>
+    );
   if (!record || !correction)
     return <ButtonLink to="/empresas/planilha">Importar a planilha corrigida</ButtonLink>;
 
@@ -53,24 +75,30 @@ export const CorrectButton = ({ change }: { change: MandateChange }) => {
       </ButtonLink>
     );
 
-  const revocation = revocationIn(change);
-  if (revocation)
+  const form = shortFormOf(correction);
+  if (form)
     return (
       <ButtonLink
         to="/empresas/$cnpj/lancar"
         params={{ cnpj: key }}
-        search={{ ...revocation.form, corrigir }}
+        search={{ tipo: form.kind, item: form.item, corrigir }}
       >
         {label}
       </ButtonLink>
     );
 
+  // A later version may have moved the line that was edited.
+  const isSameLine = correction.form?.kind === lineForm && correction.version === record.basedOn;
   return isNew ? (
     <ButtonLink to="/empresas/nova" search={{ corrigir }}>
       {label}
     </ButtonLink>
   ) : (
-    <ButtonLink to="/empresas/$cnpj/editar" params={{ cnpj: key }} search={{ corrigir }}>
+    <ButtonLink
+      to="/empresas/$cnpj/editar"
+      params={{ cnpj: key }}
+      search={{ corrigir, linha: isSameLine ? correction.form?.item : undefined }}
+    >
       {label}
     </ButtonLink>
   );
@@ -97,7 +125,7 @@ export const useRejected = () => {
 /** Keeps the reason for the rejection above the form that corrects it. */
 export const RejectionNotice = ({ change }: { change: Rejected }) => (
   <Notice tone="warn" title={rejectedBy(change)}>
-    <p>{change.note}</p>
+    <p>{reasonWords(change.note ?? '')}</p>
     {change.correction.skipped > 0 && (
       <p>
         O cadastro mudou depois da proposta. Onde os dois diferem, o formulário traz o cadastro atual:

@@ -13,6 +13,7 @@ import {
 import { centsOf, date, isoDay } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { MoneyField, SelectField, TextField } from '../../parts/field.tsx';
+import { useInAddress } from '../../parts/in-address.ts';
 import { ButtonLink } from '../../parts/links.tsx';
 import { Panel } from '../../parts/page.tsx';
 import { QueryResult } from '../../parts/query-result.tsx';
@@ -60,7 +61,7 @@ const Headline = ({ outcome, combinations, isWhole, isOpenAmount, sources, ended
 
 /** Chooses the day that the whole page shows. */
 const OtherDay = ({ reading }: Pick<CompanyMandate, 'reading'>) => {
-  const { dia, aba } = route.useSearch();
+  const { dia } = route.useSearch();
   const navigate = route.useNavigate();
   const today = isoDay(new Date());
   const [typed, setTyped] = useState(dia ?? today);
@@ -70,7 +71,11 @@ const OtherDay = ({ reading }: Pick<CompanyMandate, 'reading'>) => {
     setTyped(value);
     // Do not query while the day is only partly typed.
     if (/^\d{4}-\d{2}-\d{2}$/.test(value))
-      void navigate({ search: (now) => (value === today ? { aba } : { ...now, dia: value }), replace: true });
+      void navigate({
+        search: (now) =>
+          value === today ? { ...now, dia: undefined, leitura: undefined } : { ...now, dia: value },
+        replace: true,
+      });
   };
   return (
     <>
@@ -80,7 +85,7 @@ const OtherDay = ({ reading }: Pick<CompanyMandate, 'reading'>) => {
           value={reading}
           onChange={(chosen) =>
             void navigate({
-              search: { dia, aba, leitura: chosen === 'stored' ? asStored : undefined },
+              search: (now) => ({ ...now, leitura: chosen === 'stored' ? asStored : undefined }),
               replace: true,
             })
           }
@@ -105,11 +110,12 @@ const Answer = (answer: CompanySigners) => (
 /** Answers who signs one act, for one amount, on the day that the page shows. */
 export const WhoSigns = ({ view: { record, reading, signing } }: { view: CompanyMandate }) => {
   const { cnpj } = record;
-  const { dia } = route.useSearch();
+  const { dia, versao } = route.useSearch();
   const { may } = useDesk();
-  const [power, setPower] = useState(loan);
-  const [amount, setAmount] = useState('');
-  const [hasCollateral, setCollateral] = useState(false);
+  const [act, setPower] = useInAddress('ato');
+  const [amount, setAmount] = useInAddress('valor');
+  const [collateral, setCollateral] = useInAddress('garantia');
+  const [power, hasCollateral] = [act || loan, collateral !== ''];
   const [asksDay, setAsksDay] = useState(false);
 
   const [settled] = useDebouncedValue(amount, 300);
@@ -119,7 +125,14 @@ export const WhoSigns = ({ view: { record, reading, signing } }: { view: Company
   const isSecured = isCredit && hasCollateral;
   const answer = useApiQuery('GET /v1/mandates/companies/{cnpj}/signers', {
     path: { cnpj },
-    query: { power, amountCents, collateral: isSecured ? 'real_estate' : undefined, day: dia, reading },
+    query: {
+      power,
+      amountCents,
+      collateral: isSecured ? 'real_estate' : undefined,
+      day: dia,
+      reading,
+      version: Number(versao) || undefined,
+    },
     when: isReadable,
     keep: true,
   });
@@ -141,7 +154,7 @@ export const WhoSigns = ({ view: { record, reading, signing } }: { view: Company
           <Checkbox
             label="Com imóvel da empresa em garantia"
             checked={hasCollateral}
-            onChange={() => setCollateral(!hasCollateral)}
+            onChange={() => setCollateral(hasCollateral ? '' : 'imovel')}
           />
         )}
         <div role="status" aria-busy={isOld} className={isOld && isReadable ? 'stack old' : 'stack'}>
@@ -155,7 +168,7 @@ export const WhoSigns = ({ view: { record, reading, signing } }: { view: Company
           <small>Alguns canais ou produtos têm regras próprias, que estão em “Por ato e valor”.</small>
         )}
         <div className="actions">
-          {may('orders:write') && !dia && (
+          {may('orders:write') && !dia && !versao && (
             <ButtonLink
               to="/ordens/nova"
               search={{ cnpj, ato: power, valor: amount, garantia: isSecured ? 'imovel' : undefined }}
@@ -165,13 +178,13 @@ export const WhoSigns = ({ view: { record, reading, signing } }: { view: Company
               Criar esta ordem
             </ButtonLink>
           )}
-          {!dia && (
+          {!dia && !versao && (
             <Button variant="subtle" size="xs" aria-expanded={asksDay} onClick={() => setAsksDay(!asksDay)}>
               Ver em outra data
             </Button>
           )}
         </div>
-        {(asksDay || dia) && <OtherDay reading={reading} />}
+        {(asksDay || dia) && !versao && <OtherDay reading={reading} />}
       </div>
       {may('quorum:decide') && may('orders:write') && (
         <small>

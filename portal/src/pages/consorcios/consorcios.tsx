@@ -4,8 +4,11 @@ import { useNavigate } from '@tanstack/react-router';
 import { useState } from 'react';
 import type { ConsorcioSimulation } from '../../../../src/client/openapi.ts';
 import { reais } from '../../../../src/shared/wording/mandates.ts';
+import { violationText } from '../../../../src/shared/wording/violations/violations.ts';
 import { count } from '../../format.ts';
+import { useAction } from '../../parts/action.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
+import { mistakeIf, refuse } from '../../parts/checks.ts';
 import {
   fieldsOf,
   MoneyField,
@@ -42,7 +45,7 @@ export const ConsorciosPage = () => {
     keep: true,
   });
   return (
-    <Violations value={violations}>
+    <Violations value={violations.length > 0 ? violations : (simulation.error?.violations ?? [])}>
       <Page
         title="Simulação de consórcio"
         panel={
@@ -252,15 +255,26 @@ const FindQuota = () => {
   const navigate = useNavigate();
   const [group, setGroup] = useState('');
   const [quota, setQuota] = useState('');
-  const open = (): void => {
-    const params = { grupo: group.trim(), cota: quota.trim() };
-    if (params.grupo && params.cota) void navigate({ to: '/consorcios/$grupo/$cota', params });
-  };
+  const open = useAction(async () => {
+    const params = { grupo: group.trim().toUpperCase(), cota: quota.trim() };
+    refuse(
+      mistakeIf(!/^[A-Z\d]{1,6}$/.test(params.grupo), '/grupo', violationText('group_code')),
+      mistakeIf(!/^\d+$/.test(params.cota), '/cota', violationText('integer')),
+    );
+    await navigate({ to: '/consorcios/$grupo/$cota', params });
+  });
   return (
     <Section title="Cota de um cliente">
-      <Form send={open} className="find-quota">
-        <TextField label="Grupo" value={group} onChange={setGroup} maxLength={20} />
-        <TextField label="Cota" inputMode="numeric" value={quota} onChange={setQuota} maxLength={10} />
+      <Form send={open.run} problem={open.problem} className="find-quota">
+        <TextField label="Grupo" pointer="/grupo" value={group} onChange={setGroup} maxLength={20} />
+        <TextField
+          label="Cota"
+          pointer="/cota"
+          inputMode="numeric"
+          value={quota}
+          onChange={setQuota}
+          maxLength={10}
+        />
         <Button type="submit" variant="default">
           Ver a cota
         </Button>

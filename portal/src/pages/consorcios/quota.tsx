@@ -22,7 +22,7 @@ export const QuotaPage = () => {
   const { data } = quota;
   return (
     <Page
-      title={`Cota ${path.cota} do grupo ${path.grupo}`}
+      title={`Cota ${path.cota} do grupo ${path.grupo.toUpperCase()}`}
       above={<Link to="/consorcios">Consórcio</Link>}
       about={
         data && (

@@ -148,13 +148,49 @@ const Bid = ({
   );
 };
 
+type WithBid = NonNullable<ConsorcioSimulation['reajuste']['comLance']>;
+
+/** The instalments after a bid, if it shortens the plan and if it lowers each of them. */
+const ChangesWithBid = ({ reduzindoPrazo: shorter, reduzindoParcela: smaller }: WithBid) => {
+  const inMonth = ({ parcelas }: WithBid['reduzindoPrazo'], month: number): string => {
+    const found = parcelas.find(({ mes }) => mes === month);
+    return found ? reais(found.parcela) : '–';
+  };
+  const rows = [
+    ...smaller.parcelas.map(({ mes }) => [
+      `Desde o mês ${mes}`,
+      inMonth(shorter, mes),
+      inMonth(smaller, mes),
+    ]),
+    ['Meses', String(shorter.meses), String(smaller.meses)],
+    ['Total pago', reais(shorter.totalPago), reais(smaller.totalPago)],
+  ];
+
+  return (
+    <Table
+      items={rows}
+      keyOf={([name = '']) => name}
+      columns={[
+        { name: 'Parcela', of: ([name]) => name },
+        { name: 'Prazo menor', className: 'number', of: (row) => row[1] },
+        { name: 'Parcela menor', className: 'number', of: (row) => row[2] },
+      ]}
+    />
+  );
+};
+
 const Changes = ({
-  change: { indice, anual, parcelas, totalPago },
+  change: { indice, anual, parcelas, totalPago, comLance },
 }: {
   change: ConsorcioSimulation['reajuste'];
 }) => (
-  <Section title="Com o reajuste" aside={<small>{`${indice}, ${percentage(anual)} ao ano`}</small>}>
-    {parcelas.length === 0 ? (
+  <Section
+    title={comLance ? 'Com o reajuste e o lance' : 'Com o reajuste'}
+    aside={<small>{`${indice}, ${percentage(anual)} ao ano`}</small>}
+  >
+    {comLance ? (
+      <ChangesWithBid {...comLance} />
+    ) : parcelas.length === 0 ? (
       <p className="soft">O consórcio termina antes do primeiro reajuste.</p>
     ) : (
       <Table
@@ -167,6 +203,8 @@ const Changes = ({
         ]}
       />
     )}
-    <p className="soft after">Total pago: {reais(totalPago)}</p>
+    <p className="soft after">
+      {comLance ? 'Sem o lance, o total seria' : 'Total pago:'} {reais(totalPago)}
+    </p>
   </Section>
 );

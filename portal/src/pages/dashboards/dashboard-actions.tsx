@@ -9,13 +9,13 @@ import { saveFile } from '../../parts/save-file.ts';
 import { useDesk } from '../../session/session.tsx';
 import { problemWords } from '../../words/problems.ts';
 import { linkTo, type Parameter, valuesOf } from '../lake/parameters.ts';
-import { type Heading, SaveDialog } from '../lake/sharing.tsx';
+import { type EditedHeading, SaveDialog } from '../lake/sharing.tsx';
 import { DownloadDialog, ScheduleDialog } from '../reports/query-dialogs.tsx';
 
 type Props = {
   dashboard: Dashboard;
   filters: readonly Parameter[];
-  save: (heading: Heading) => Promise<void>;
+  save: (heading: EditedHeading) => Promise<void>;
   isEditing: boolean;
   setEditing: (isEditing: boolean) => void;
 };

@@ -1,8 +1,10 @@
 import { Button } from '@mantine/core';
-import { getRouteApi, Link, useLocation } from '@tanstack/react-router';
+import { getRouteApi, Link } from '@tanstack/react-router';
 import { useState } from 'react';
 import type { Dashboard } from '../../../../src/client/openapi.ts';
+import { useAction } from '../../parts/action.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
+import { refuse } from '../../parts/checks.ts';
 import { Form } from '../../parts/form.tsx';
 import { FormErrors } from '../../parts/form-errors.tsx';
 import { useAreaNames } from '../../parts/names.ts';
@@ -10,8 +12,9 @@ import { Page } from '../../parts/page.tsx';
 import { QueryResult } from '../../parts/query-result.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { zoneWords } from '../lake/cells.ts';
+import { useLinkedValues } from '../lake/linked-values.ts';
 import { ParameterFields } from '../lake/parameter-fields.tsx';
-import { typedInLink, withTyped } from '../lake/parameters.ts';
+import { valueMistakes, withTyped } from '../lake/parameters.ts';
 import { sharingWords } from '../lake/sharing.tsx';
 import { DashboardActions } from './dashboard-actions.tsx';
 import { AddPanel, PanelTools, useDashboardEditor } from './editing.tsx';
@@ -29,10 +32,9 @@ const above = (
 /** A dashboard. Each of its queries runs with the rights of whoever opens it. */
 export const DashboardPage = () => {
   const { id } = route.useParams();
-  const hash = useLocation({ select: (location) => location.hash });
   const found = useApiQuery('GET /v1/dashboards/{id}', { path: { id } });
   const isGone = found.error?.status === 404;
-  if (found.data && !isGone) return <OpenDashboard key={`${id} ${hash}`} dashboard={found.data} />;
+  if (found.data && !isGone) return <OpenDashboard key={id} dashboard={found.data} />;
 
   return (
     <Page title="Painel" above={above}>
@@ -49,12 +51,16 @@ export const DashboardPage = () => {
 
 const OpenDashboard = ({ dashboard }: { dashboard: Dashboard }) => {
   const { name, about, panels, queries, isOwn } = dashboard;
-  const [typed, setTyped] = useState(typedInLink);
-  const [applied, setApplied] = useState(typed);
+  const { typed, setTyped, applied, apply } = useLinkedValues();
   const [isEditing, setEditing] = useState(isOwn && panels.length === 0);
   const editor = useDashboardEditor(dashboard);
   const { areas = [] } = useDesk().person;
   const areaName = useAreaNames();
+
+  const filter = useAction(async () => {
+    refuse(valueMistakes(withTyped(dashboard.filters, typed)));
+    await apply();
+  });
 
   const filters = withTyped(dashboard.filters, applied);
   const zones = [...new Set(queries.map(({ timeZone }) => zoneWords(timeZone)))].join(' e ');
@@ -82,7 +88,7 @@ const OpenDashboard = ({ dashboard }: { dashboard: Dashboard }) => {
       actions={actions}
     >
       {filters.length > 0 && (
-        <Form send={() => setApplied(typed)} className="selectors" aria-label="Filtros">
+        <Form send={filter.run} problem={filter.problem} className="selectors" aria-label="Filtros">
           <ParameterFields parameters={dashboard.filters} typed={typed} onChange={setTyped} />
           <Button type="submit" variant="default">
             Filtrar

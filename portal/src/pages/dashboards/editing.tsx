@@ -11,7 +11,7 @@ import { useApiQuery } from '../../parts/api-query.ts';
 import { RemoveButton } from '../../parts/buttons.tsx';
 import { Form } from '../../parts/form.tsx';
 import { useDesk } from '../../session/session.tsx';
-import type { Heading } from '../lake/sharing.tsx';
+import type { EditedHeading } from '../lake/sharing.tsx';
 
 type Panel = Dashboard['panels'][number];
 type Editor = ReturnType<typeof useDashboardEditor>;
@@ -23,14 +23,14 @@ const shapes: readonly { value: Panel['show']; label: string }[] = [
 ];
 
 /** Saves each change of a dashboard at once, without running its queries again. */
-export const useDashboardEditor = ({ id, name, about, sharedWith, panels }: Dashboard) => {
+export const useDashboardEditor = ({ id, name, about, sharedWith, panels, version }: Dashboard) => {
   const { call } = useDesk();
   const queries = useQueryClient();
 
-  const save = async (change: Partial<Heading & Pick<Dashboard, 'panels'>>): Promise<void> => {
+  const save = async (change: Partial<EditedHeading & Pick<Dashboard, 'panels'>>): Promise<void> => {
     await call('PUT /v1/dashboards/{id}', {
       path: { id },
-      body: { name, about, sharedWith, panels, ...change },
+      body: { name, about, sharedWith, panels, basedOn: version, ...change },
     });
     await queries.invalidateQueries({ predicate: ({ queryKey }) => queryKey[0] !== 'POST /v1/sql' });
   };

@@ -4,7 +4,7 @@ import type { Dashboard, LakeAnswer, SavedQuery } from '../../../../src/client/o
 import { hiddenDefaultNotices } from '../../../../src/shared/wording/query-notices.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { Waiting } from '../../parts/waiting.tsx';
-import { linkValues, type Parameter, valuesOf } from '../lake/parameters.ts';
+import { linkValues, type Parameter } from '../lake/parameters.ts';
 import { QueryNotices, QueryProblem } from '../lake/query-notices.tsx';
 import { Figures, ResultChart, useChart } from '../lake/result.tsx';
 import { ResultTable } from '../lake/result-table.tsx';
@@ -23,11 +23,13 @@ export const DashboardPanel = ({
   filters: readonly Parameter[];
   tools: ReactNode;
 }) => {
-  const values = valuesOf(filters);
-  const parameters = (query?.parameters ?? []).map((each) => ({ ...each, value: values[each.name] ?? null }));
-  const ignored = filters.filter(
-    ({ name, value }) => value !== null && !parameters.some((each) => each.name === name),
+  // The owner of a query may have changed a parameter's type. That parameter then keeps its own default.
+  const isSame = (one: Parameter, other: Parameter): boolean =>
+    one.name === other.name && one.type === other.type;
+  const parameters = (query?.parameters ?? []).map(
+    (own) => filters.find((filter) => isSame(filter, own)) ?? own,
   );
+  const ignored = filters.filter((filter) => filter.value !== null && !parameters.includes(filter));
 
   return (
     <article className={`as-${show}`} aria-label={query?.name ?? 'Quadro indisponível'}>

@@ -1,12 +1,12 @@
 import { Button } from '@mantine/core';
 import { getRouteApi, Link } from '@tanstack/react-router';
-import { useState } from 'react';
 import type { DataFlow, RunSummary } from '../../../../src/client/openapi.ts';
 import { quantity } from '../../../../src/shared/wording/formats.ts';
 import { and } from '../../../../src/shared/wording/mandates.ts';
 import type { ResponseOf } from '../../api/client.ts';
 import { count, instantInWords } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
+import { useCursors } from '../../parts/in-address.ts';
 import { ButtonLink } from '../../parts/links.tsx';
 import { Page } from '../../parts/page.tsx';
 import { ProblemNotice } from '../../parts/problem-notice.tsx';
@@ -151,7 +151,7 @@ const Runs = ({
   chosen: string | undefined;
   open: (runId: string) => void;
 }) => {
-  const [cursors, setCursors] = useState<readonly string[]>([]);
+  const [cursors, setCursors] = useCursors();
   const runs = useApiQuery('GET /v1/flows/{kind}/{name}/runs', {
     path: { kind: flow.kind, name: flow.name },
     query: { limit: 8, cursor: cursors.at(-1) },

@@ -2,10 +2,11 @@ import { EmptyState, TextInput } from '@mantine/core';
 import IconRoute from '@tabler/icons-react/icons/IconRoute';
 import IconSearch from '@tabler/icons-react/icons/IconSearch';
 import { getRouteApi, Link } from '@tanstack/react-router';
-import { lazy, Suspense, useState } from 'react';
+import { lazy, Suspense } from 'react';
 import type { DataFlow } from '../../../../src/client/openapi.ts';
 import { quantity } from '../../../../src/shared/wording/formats.ts';
 import { count, instantInWords } from '../../format.ts';
+import { useInAddress } from '../../parts/in-address.ts';
 import { Page } from '../../parts/page.tsx';
 import { QueryResult } from '../../parts/query-result.tsx';
 import { StateWord } from '../../parts/state.tsx';
@@ -23,7 +24,7 @@ const LakeDiagram = lazy(async () => ({ default: (await import('./diagram/lake-d
 
 /** The data team's page: every pipeline, load, consolidation and archive, or one of them. */
 export const FlowsPage = () => {
-  const { tipo, nome, tabela } = route.useSearch();
+  const { tipo, nome } = route.useSearch();
   const flows = useFlows();
   const chosen = flows.data?.items.find(({ kind, name }) => kind === tipo && name === nome);
   if (chosen) return <FlowPage key={`${tipo} ${nome}`} flow={chosen} />;
@@ -39,7 +40,7 @@ export const FlowsPage = () => {
               description="Cada pipeline, carga, consolidação e arquivamento aparece aqui na sua primeira execução."
             />
           ) : (
-            <List key={tabela} flows={items} tab={tipo} table={tabela} />
+            <List flows={items} tab={tipo} />
           )
         }
       </QueryResult>
@@ -63,10 +64,10 @@ const tabsOf = (flows: readonly DataFlow[]) =>
     })),
   ].filter((tab) => tab.key === 'atencao' || tab.flows.length > 0);
 
-type ListProps = { flows: readonly DataFlow[]; tab: string | undefined; table: string | undefined };
+type ListProps = { flows: readonly DataFlow[]; tab: string | undefined };
 
-const List = ({ flows, tab, table = '' }: ListProps) => {
-  const [wanted, setWanted] = useState(table);
+const List = ({ flows, tab }: ListProps) => {
+  const [wanted, setWanted] = useInAddress('tabela');
   const tabs = tabsOf(flows);
   const shown = tabs.find(({ key }) => key === tab) ?? tabs[0];
   const text = wanted.trim().toLowerCase();
@@ -86,7 +87,7 @@ const List = ({ flows, tab, table = '' }: ListProps) => {
           <Link
             key={name}
             to="/dados"
-            search={{ tipo: key }}
+            search={{ tipo: key, tabela: wanted || undefined }}
             activeOptions={{ exact: true }}
             aria-current={key === shown?.key ? 'page' : undefined}
           >

@@ -3,6 +3,7 @@ import { useState } from 'react';
 import type { DataFlow, QuarantinePage } from '../../../../src/client/openapi.ts';
 import { count, instantInWords } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
+import { useInAddress } from '../../parts/in-address.ts';
 import { QueryResult } from '../../parts/query-result.tsx';
 import { Section } from '../../parts/section.tsx';
 import { quarantineAdvice, reasonWords, sourceWords, typeWords } from './flow-words.ts';
@@ -11,7 +12,9 @@ const limit = 50;
 
 /** The quarantined rows of a flow, or of one of its runs. Their values are fetched only if the user asks. */
 export const Quarantine = ({ flow: { kind, name }, runId }: { flow: DataFlow; runId?: string }) => {
-  const [reason, setReason] = useState<string>();
+  // A run's panel opens beside the whole flow's quarantine, which owns the address.
+  const [inAddress, inPanel] = [useInAddress('motivo'), useState('')];
+  const [reason, setReason] = runId ? inPanel : inAddress;
   const [hasContent, setHasContent] = useState(false);
   const page = useApiQuery('GET /v1/flows/{kind}/{name}/quarantine', {
     path: { kind, name },
@@ -44,7 +47,7 @@ export const Quarantine = ({ flow: { kind, name }, runId }: { flow: DataFlow; ru
                   variant={one.reason === reason ? 'light' : 'default'}
                   size="compact-sm"
                   aria-pressed={one.reason === reason}
-                  onClick={() => setReason(one.reason === reason ? undefined : one.reason)}
+                  onClick={() => setReason(one.reason === reason ? '' : one.reason)}
                 >
                   {reasonWords(one.reason)}: {count(one.entries)}
                 </Button>

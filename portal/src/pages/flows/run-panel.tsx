@@ -9,6 +9,7 @@ import { ProblemNotice } from '../../parts/problem-notice.tsx';
 import { QueryResult } from '../../parts/query-result.tsx';
 import { Facts } from '../../parts/section.tsx';
 import { StateWord } from '../../parts/state.tsx';
+import { TechnicalMessage } from '../../parts/technical-message.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { duration } from '../insights/period.ts';
 import { countWords, runStates, sourceWords } from './flow-words.ts';
@@ -36,8 +37,15 @@ export const RunPanel = ({ runId, flow, close }: { runId: string; flow: DataFlow
               {runStates[run.state].word}
             </StateWord>
             {run.error && (
-              <Notice tone={run.state === 'failed' ? 'bad' : 'off'} title="Erro">
-                <pre lang="en">{run.error}</pre>
+              <Notice
+                tone={run.state === 'failed' ? 'bad' : 'off'}
+                title={run.state === 'failed' ? 'A execução falhou' : 'A execução foi interrompida'}
+              >
+                <p>
+                  A mensagem abaixo diz a causa a quem configura a carga. As opções que ela cita são da linha
+                  de comando.
+                </p>
+                <TechnicalMessage text={run.error} isOpen />
               </Notice>
             )}
             {run.retry !== 'not_failed' && <Retry run={run} flow={flow} />}

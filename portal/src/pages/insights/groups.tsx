@@ -1,9 +1,9 @@
 import { SegmentedControl } from '@mantine/core';
-import { useState } from 'react';
 import type { AmountGroup, OrdersInsight, SigningInsight } from '../../../../src/client/openapi.ts';
 import { money } from '../../../../src/shared/wording/formats.ts';
 import { count } from '../../format.ts';
 import { useOrderKinds } from '../../parts/areas.ts';
+import { useInAddress } from '../../parts/in-address.ts';
 import { useAreaNames, useNames } from '../../parts/names.ts';
 import { Section } from '../../parts/section.tsx';
 import { type Column, Table } from '../../parts/table.tsx';
@@ -66,7 +66,8 @@ export const Groups = ({
   signing: SigningInsight;
   isTracked: boolean;
 }) => {
-  const [by, setBy] = useState<keyof typeof groupings>('byArea');
+  const [chosen, setBy] = useInAddress('por');
+  const by = Object.hasOwn(groupings, chosen) ? (chosen as keyof typeof groupings) : 'byArea';
   const [areaName, keyName] = [
     useAreaNames(),
     useNames(by === 'byMethod' ? 'signatureMethods' : 'platforms'),

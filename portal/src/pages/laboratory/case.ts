@@ -1,10 +1,11 @@
 import type {
   AreaStandards,
   CompanyRules,
+  Presentation,
   QuorumBatchDecisions,
   QuorumInput,
 } from '../../../../src/client/openapi.ts';
-import { together } from '../../words/decision.ts';
+import { groupName, together } from '../../words/decision.ts';
 import { personReason } from '../../words/words.ts';
 
 type Person = QuorumInput['people'][number];
@@ -31,6 +32,16 @@ export type LabCase = {
 
 /** Returns a person's display name, or `Pessoa <id>` if they have none. */
 export const nameIn = ({ names }: Pick<LabCase, 'names'>, id: string): string => names[id] ?? `Pessoa ${id}`;
+
+const groupNameIn = ({ context }: QuorumInput, id: string): string =>
+  groupName((context?.groupNames as Record<string, string> | undefined)?.[id] ?? id);
+
+/** Returns a group's name. Groups of the same role, such as those of two powers of attorney, are numbered. */
+export const groupLabel = ({ input }: Pick<LabCase, 'input'>, id: string): string => {
+  const name = groupNameIn(input, id);
+  const alike = input.groups.filter((group) => groupNameIn(input, group.id) === name);
+  return alike.length > 1 ? `${name} (grupo ${alike.findIndex((group) => group.id === id) + 1})` : name;
+};
 
 const requires = (id: string, ...needs: [group: string, min: number][]) => ({
   id,
@@ -129,6 +140,25 @@ export const isFor = (
 const limitsOf = ({ reservations = [] }: Pick<Person, 'reservations'>, act: QuorumInput['act']): number[] =>
   reservations.flatMap((one) => (one.kind === 'value_limit' && isFor(one, act) ? [one.maxCents] : []));
 
+type Member = QuorumInput['groups'][number]['members'][number];
+
+const isCurrent = ({ from, to, extension }: Member, at: string): boolean => {
+  const end = extension ? extension.to : to;
+  return (
+    (from == null || Date.parse(from) <= Date.parse(at)) && (end == null || Date.parse(at) < Date.parse(end))
+  );
+};
+
+/** Returns the most that a person may sign: their own limit, within the best ceiling of their memberships. */
+const limitOf = ({ act, at, groups }: QuorumInput, person: Person): number | null => {
+  const held = groups.flatMap(({ members }) => members).filter((member) => member.person === person.id);
+  const current = held.filter((member) => isCurrent(member, at));
+  const ceilings = (current.length > 0 ? current : held).map((member) => Math.min(...limitsOf(member, act)));
+
+  const limit = Math.min(...limitsOf(person, act), ceilings.length > 0 ? Math.max(...ceilings) : Infinity);
+  return Number.isFinite(limit) ? limit : null;
+};
+
 /**
  * Returns the amounts at which the verdict can change: the limits of rules and of people, in ascending order.
  */
@@ -164,7 +194,13 @@ export const inputOf = ({ input, switched }: LabCase, amountCents: number): Quor
   groups: input.groups.map((group) => ({
     ...group,
     members: group.members.map((member) =>
-      switched[member.person] ? { person: member.person, weight: member.weight } : member,
+      switched[member.person]
+        ? {
+            person: member.person,
+            weight: member.weight,
+            reservations: member.reservations?.filter(({ kind }) => kind === 'value_limit'),
+          }
+        : member,
     ) as typeof group.members,
   })),
   people: input.people.map((person) => {
@@ -185,6 +221,8 @@ export type LabPerson = {
   readonly id: string;
   readonly name: string;
   readonly groups: readonly string[];
+  /** The names of those groups, each once. */
+  readonly roles: readonly string[];
   /** The highest amount that the person may sign, or null if unlimited. */
   readonly limitCents: number | null;
   readonly isOn: boolean;
@@ -208,21 +246,29 @@ const impediments = (id: string, { people, memberships = [] }: Decision): string
     .map(({ code }) => personReason[code] ?? code);
 };
 
+/** @param presented the people as an order would describe them, which tells a revocation from an expiry */
 export const peopleOf = (
-  { input: { people, groups, act }, names, switched }: LabCase,
+  { input, names, switched }: LabCase,
   decision: Decision | undefined,
+  presented: Presentation['people'] = [],
 ): LabPerson[] =>
-  people.map((person) => {
+  input.people.map((person) => {
     const { id } = person;
     const found = decision && switched[id] === undefined ? impediments(id, decision) : [];
-    const limits = limitsOf(person, act);
+    const notes = presented.find((one) => one.id === id && one.standing === 'blocked')?.notes ?? [];
+    const reason = notes.length > 0 ? notes.join('. ') : together([...new Set(found)]);
+    const groups = input.groups.flatMap((group) =>
+      group.members.some((one) => one.person === id) ? [group.id] : [],
+    );
+
     return {
       id,
       name: nameIn({ names }, id),
-      groups: groups.flatMap((group) => (group.members.some((one) => one.person === id) ? [group.id] : [])),
-      limitCents: limits.length > 0 ? Math.min(...limits) : null,
+      groups,
+      roles: [...new Set(groups.map((group) => groupNameIn(input, group)))],
+      limitCents: limitOf(input, person),
       isOn: switched[id] ?? found.length === 0,
-      why: switched[id] === false ? 'Não assina, por escolha sua' : together(found),
+      why: switched[id] === false ? 'Não assina, por escolha sua' : reason,
     };
   });
 
@@ -231,17 +277,24 @@ const changePeople = (state: LabCase, change: (people: Person[]) => Person[]): L
   input: { ...state.input, people: change(state.input.people) },
 });
 
-export const withLimit = (state: LabCase, id: string, cents: number | null): LabCase =>
-  changePeople(state, (people) =>
-    people.map((person) => {
-      if (person.id !== id) return person;
-      const others = person.reservations?.filter(
-        (one) => one.kind !== 'value_limit' || !isFor(one, state.input.act),
-      );
-      const limit = cents === null ? [] : [{ kind: 'value_limit' as const, maxCents: cents }];
-      return { ...person, reservations: [...(others ?? []), ...limit] };
-    }),
+/** Gives a person one limit, in place of their own and of their memberships' ceilings. */
+export const withLimit = (state: LabCase, id: string, cents: number | null): LabCase => {
+  const { input } = state;
+  const othersOf = ({ reservations = [] }: Pick<Person, 'reservations'>) =>
+    reservations.filter((one) => one.kind !== 'value_limit' || !isFor(one, input.act));
+  const limit = cents === null ? [] : [{ kind: 'value_limit' as const, maxCents: cents }];
+
+  const groups = input.groups.map((group) => ({
+    ...group,
+    members: group.members.map((member) =>
+      member.person === id && member.reservations ? { ...member, reservations: othersOf(member) } : member,
+    ),
+  }));
+  const people = input.people.map((person) =>
+    person.id === id ? { ...person, reservations: [...othersOf(person), ...limit] } : person,
   );
+  return { ...state, input: { ...input, groups, people } };
+};
 
 /** Makes `chosen` the person's only group. If it is null, removes the person from all groups. */
 export const inGroup = (state: LabCase, id: string, chosen: string | null): LabCase => ({
@@ -324,8 +377,7 @@ export const stepWords = (state: LabCase, repairs: readonly Repair[]): string =>
 export const repaired = (state: LabCase, repairs: readonly Repair[]): LabCase =>
   [...new Set(repairs.map(({ person }) => person))].reduce((before, id) => {
     const freeOf = before.input.people.find((person) => person.id === id);
-    const limits = freeOf ? limitsOf(freeOf, before.input.act) : [];
-    const isShort = limits.some((cents) => cents < before.amountCents);
+    const isShort = ((freeOf && limitOf(before.input, freeOf)) ?? Infinity) < before.amountCents;
     const after = isShort ? withLimit(before, id, null) : before;
     return { ...after, switched: { ...after.switched, [id]: true } };
   }, state);

@@ -12,11 +12,12 @@ import { ProblemNotice } from '../../parts/problem-notice.tsx';
 import { Section } from '../../parts/section.tsx';
 import { useScratch } from '../../session/drafts.ts';
 import { useDesk } from '../../session/session.tsx';
-import { groupName, together } from '../../words/decision.ts';
+import { together } from '../../words/decision.ts';
 import {
   edgesOf,
   example,
   fromFragment,
+  groupLabel,
   inGroup,
   inputOf,
   isNamed,
@@ -79,20 +80,26 @@ const useVerdicts = (state: LabCase) => {
  * The quorum laboratory: editable people, limits and rules on the left, the resulting verdict on the right.
  */
 export const LaboratoryPage = () => {
-  const { may } = useDesk();
   const draft = useScratch<LabCase>('quórum', () => example);
   const [shared, setShared] = useState(() => fromFragment(window.location.hash));
   const state = shared ?? draft.state;
-  const { company, amountCents, input } = state;
   const change = (changed: LabCase): void => {
     // The first edit turns a case opened from a link into the user's own draft.
     if (shared) window.history.replaceState(window.history.state, '', window.location.pathname);
     setShared(null);
     draft.setState(changed);
   };
-  const { bands, most, error, refetch, ...answer } = useVerdicts(state);
   const { cnpj } = useSearch({ from: '/laboratorio' });
-  if (cnpj) return <LinkedCompany cnpj={cnpj} amountCents={amountCents} change={change} />;
+  if (cnpj) return <LinkedCompany cnpj={cnpj} amountCents={state.amountCents} change={change} />;
+
+  // The key discards the last answer, which must not stand under another company's name.
+  return <Laboratory key={state.company?.document} state={state} change={change} />;
+};
+
+const Laboratory = ({ state, change }: { state: LabCase; change: (state: LabCase) => void }) => {
+  const { may } = useDesk();
+  const { company, amountCents, input } = state;
+  const { bands, most, error, refetch, ...answer } = useVerdicts(state);
 
   return (
     <Page
@@ -131,7 +138,7 @@ export const LaboratoryPage = () => {
         aside={<AddButton onClick={() => change(withNewPerson(state))}>Pessoa</AddButton>}
       >
         <div className="lab-people">
-          {peopleOf(state, answer.decision).map((person) => (
+          {peopleOf(state, answer.decision, answer.presentation?.people).map((person) => (
             <PersonCard key={person.id} person={person} state={state} change={change} />
           ))}
         </div>
@@ -186,7 +193,7 @@ const Amount = ({
 );
 
 const PersonCard = ({
-  person: { id, name, groups, limitCents, isOn, why },
+  person: { id, name, groups, roles, limitCents, isOn, why },
   state,
   change,
 }: {
@@ -210,7 +217,7 @@ const PersonCard = ({
       </div>
       <details>
         <summary>
-          {groups.length > 0 ? together(groups.map(groupName)) : 'Em nenhum grupo'}
+          {groups.length > 0 ? together(roles) : 'Em nenhum grupo'}
           <br />
           <span className={isOn && isOver ? 'error' : undefined}>{isOn ? limit : why}</span>
         </summary>
@@ -225,7 +232,10 @@ const PersonCard = ({
             label="Grupo"
             value={groups[0] ?? ''}
             onChange={(chosen) => change(inGroup(state, id, chosen))}
-            options={state.input.groups.map((group) => ({ value: group.id, name: groupName(group.id) }))}
+            options={state.input.groups.map((group) => ({
+              value: group.id,
+              name: groupLabel(state, group.id),
+            }))}
             empty={groups.length === 0 ? 'Nenhum' : undefined}
           />
         )}

@@ -1,4 +1,5 @@
 import { useState } from 'react';
+import { violationText } from '../../../../src/shared/wording/violations/violations.ts';
 import { amount, centsOf } from '../../format.ts';
 import { MoneyField } from '../../parts/field.tsx';
 
@@ -15,10 +16,12 @@ export const LimitField = ({
   onChange: (cents: number | null) => void;
 }) => {
   const [written, setWritten] = useState({ text: textOf(cents), cents });
+  const isUnread = written.cents === cents && written.text.trim() !== '' && centsOf(written.text) === null;
   return (
     <MoneyField
       label={label}
       placeholder="sem limite"
+      hint={isUnread && <span className="error">{violationText('amount')}</span>}
       // If the amount was changed elsewhere, show the new amount instead of the typed text.
       value={written.cents === cents ? written.text : textOf(cents)}
       onChange={(text) => {

@@ -4,7 +4,7 @@ import { useState } from 'react';
 import { AddButton } from '../../parts/buttons.tsx';
 import { RuleSentences } from '../../parts/rule-sentences.tsx';
 import { Section } from '../../parts/section.tsx';
-import type { LabCase } from './case.ts';
+import { groupLabel, type LabCase } from './case.ts';
 import {
   rulesOf,
   type ShownRule,
@@ -53,6 +53,7 @@ const RuleCard = ({
       {!isForbidding && rule.coverage === 'complete' && (
         <RuleSentences
           groups={state.input.groups.map(({ id }) => id)}
+          nameOf={(id) => groupLabel(state, id)}
           alternatives={sentencesOf(rule, state)}
           isOpen={isOpen}
           onChange={(sentences) => change(withSentences(state, rule, sentences))}

@@ -48,10 +48,10 @@ const temporalText = (text: string, timeZone: string): string => {
 /** Formats a value of a query's result as Brazilians write it. Instants are shown in the zone that the query ran in. */
 export const cellText = (
   value: unknown,
-  { name, type }: { name: string; type: string },
+  { name, type, isHidden }: { name: string; type: string; isHidden?: boolean | undefined },
   timeZone: string,
 ): string => {
-  if (value === null) return 'sem valor';
+  if (value === null) return isHidden ? 'oculto' : 'sem valor';
   if (typeof value === 'boolean') return value ? 'sim' : 'não';
   if (typeof value === 'object') return JSON.stringify(value);
 

@@ -1,4 +1,4 @@
-import { getRouteApi, Link, useLocation } from '@tanstack/react-router';
+import { getRouteApi, Link } from '@tanstack/react-router';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { Page, WithList } from '../../parts/page.tsx';
 import { QueryResult } from '../../parts/query-result.tsx';
@@ -11,7 +11,6 @@ const route = getRouteApi('/lake');
 /** The lake page: saved queries and tables, a SQL editor, and the details of the selected table. */
 export const LakePage = () => {
   const { tabela, consulta } = route.useSearch();
-  const hash = useLocation({ select: (location) => location.hash });
   const saved = useApiQuery('GET /v1/queries/{id}', {
     path: { id: consulta ?? '' },
     when: consulta !== undefined,
@@ -26,7 +25,7 @@ export const LakePage = () => {
   return (
     <WithList title="Lake e SQL" label="Tabelas" className="tables" list={list}>
       {consulta === undefined || saved.data ? (
-        <QueryEditor key={`${consulta} ${hash}`} saved={saved.data} table={tabela} />
+        <QueryEditor key={consulta} saved={saved.data} table={tabela} />
       ) : (
         <Page title="Consulta salva">
           {saved.error?.status === 404 ? (

@@ -1,4 +1,7 @@
 import type { SavedQuery } from '../../../../src/client/openapi.ts';
+import { violationText } from '../../../../src/shared/wording/violations/violations.ts';
+import type { Violation } from '../../api/problem.ts';
+import { mistakeIf } from '../../parts/checks.ts';
 import { dayText } from '../../typed-dates.ts';
 
 export type Parameter = SavedQuery['parameters'][number];
@@ -68,6 +71,18 @@ export const withTyped = (parameters: readonly Parameter[], typed: Typed): Param
       : parameter,
   );
 
+/** Returns a mistake for each number that cannot be read. */
+export const valueMistakes = (parameters: readonly Parameter[]): Violation[] =>
+  parameters.flatMap(({ type, value }, at) => {
+    const pattern = type === 'integer' ? /^-?\d+$/ : /^-?\d+(\.\d+)?$/;
+    const isWrong = isNumber({ type }) && value !== null && !pattern.test(value);
+    return mistakeIf(
+      isWrong,
+      `/parameters/${at}/value`,
+      violationText(type === 'integer' ? 'integer' : 'number'),
+    );
+  });
+
 /** Returns the parameters with their saved defaults. A new one, or one whose default has another type, keeps its value. */
 export const withSavedDefaults = (
   parameters: readonly Parameter[],
@@ -89,10 +104,6 @@ export const valueWords = (parameter: Parameter): string => {
 
 export const valuesOf = (parameters: readonly Parameter[]): Record<string, string | null> =>
   Object.fromEntries(parameters.map(({ name, value }) => [name, value]));
-
-/** Reads the values in the page's link. They come after `#`, so that no server logs them. */
-export const typedInLink = (): Typed =>
-  Object.fromEntries(new URLSearchParams(window.location.hash.slice(1)));
 
 export const linkValues = (parameters: readonly Parameter[]): string =>
   new URLSearchParams(parameters.map((parameter) => [parameter.name, typedText(parameter)])).toString();

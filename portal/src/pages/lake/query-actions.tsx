@@ -2,7 +2,7 @@ import { Button } from '@mantine/core';
 import { useQueryClient } from '@tanstack/react-query';
 import { useNavigate } from '@tanstack/react-router';
 import { useState } from 'react';
-import type { SavedQuery } from '../../../../src/client/openapi.ts';
+import type { QueryReference, SavedQuery } from '../../../../src/client/openapi.ts';
 import { useChange } from '../../parts/action.ts';
 import { CopyText } from '../../parts/buttons.tsx';
 import { Confirm } from '../../parts/confirm.tsx';
@@ -10,11 +10,19 @@ import { useDesk } from '../../session/session.tsx';
 import { DownloadDialog, ScheduleDialog } from '../reports/query-dialogs.tsx';
 import { linkTo, valuesOf } from './parameters.ts';
 import { SaveQueryDialog } from './save-query.tsx';
-import { emptyHeading, type Heading, SaveDialog } from './sharing.tsx';
+import { type EditedHeading, emptyHeading, SaveDialog } from './sharing.tsx';
 
 export type EditedQuery = Pick<SavedQuery, 'sql' | 'parameters' | 'chart' | 'timeZone'>;
 
-type Props = { query: EditedQuery; saved: SavedQuery | undefined; discardChanges: () => void };
+type Props = {
+  query: EditedQuery;
+  /** The query whose result is on the screen, if there is one. */
+  shown: EditedQuery | undefined;
+  saved: SavedQuery | undefined;
+  /** Whether the saved query has changed since the user began to edit it. */
+  isOutdated: boolean;
+  discardChanges: () => void;
+};
 
 /** Whether the editor has the saved query, apart from its parameters' values and its chart. */
 const isAsSaved = ({ sql, parameters }: EditedQuery, saved: SavedQuery): boolean =>
@@ -28,14 +36,18 @@ const useStoredQuery = ({ query, saved, discardChanges }: Props) => {
   const navigate = useNavigate();
   const queries = useQueryClient();
 
-  const save = async (heading: Heading, isCopy: boolean, parameters = query.parameters): Promise<void> => {
+  const save = async (
+    heading: EditedHeading,
+    isCopy: boolean,
+    parameters = query.parameters,
+  ): Promise<void> => {
     const body = { ...query, ...heading, parameters };
     const { id } = await (saved && !isCopy
       ? call('PUT /v1/queries/{id}', { path: { id: saved.id }, body })
       : call('POST /v1/queries', { body }));
     await queries.invalidateQueries();
     discardChanges();
-    await navigate({ to: '/lake', search: { consulta: id } });
+    await navigate({ to: '/lake', search: { consulta: id }, hash: id === saved?.id || undefined });
   };
   const remove = useChange(async () => {
     await call('DELETE /v1/queries/{id}', { path: { id: saved?.id ?? '' } });
@@ -46,17 +58,19 @@ const useStoredQuery = ({ query, saved, discardChanges }: Props) => {
 
 /** What can be done with the query in the editor: download, save, link, schedule and delete. */
 export const QueryActions = (props: Props) => {
-  const { query, saved, discardChanges } = props;
-  const { sql, parameters, timeZone } = query;
+  const { query, shown = query, saved, isOutdated, discardChanges } = props;
+  const { sql, parameters } = query;
   const { save, remove } = useStoredQuery(props);
   const [open, setOpen] = useState<'download' | 'save' | 'copy' | 'schedule' | 'delete'>();
   const close = (): void => setOpen(undefined);
 
   const unchanged = saved && isAsSaved(query, saved) ? saved : undefined;
   const name = saved?.name ?? 'Consulta';
-  const reference = unchanged
-    ? { queryId: unchanged.id, values: valuesOf(parameters) }
-    : { name, sql, parameters, timeZone };
+  const referenceTo = (wanted: EditedQuery): QueryReference =>
+    saved && isAsSaved(wanted, saved)
+      ? { queryId: saved.id, values: valuesOf(wanted.parameters) }
+      : { name, sql: wanted.sql, parameters: wanted.parameters, timeZone: wanted.timeZone };
+  const isRun = JSON.stringify(referenceTo(shown)) === JSON.stringify(referenceTo(query));
   const opener = (dialog: typeof open, label: string, variant = 'default') => (
     <Button variant={variant} disabled={sql.trim() === ''} onClick={() => setOpen(dialog)}>
       {label}
@@ -66,7 +80,7 @@ export const QueryActions = (props: Props) => {
   return (
     <>
       {opener('download', 'Baixar')}
-      {(!saved || saved.isOwn) && opener('save', 'Salvar')}
+      {(!saved || saved.isOwn) && !isOutdated && opener('save', 'Salvar')}
       {unchanged && opener('schedule', 'Agendar')}
       {unchanged && (
         <CopyText
@@ -85,9 +99,18 @@ export const QueryActions = (props: Props) => {
       {saved && opener('copy', 'Salvar cópia', 'subtle')}
       {saved?.isOwn && opener('delete', 'Excluir', 'subtle')}
 
-      {open === 'download' && <DownloadDialog name={name} query={reference} close={close} />}
-      {open === 'schedule' && <ScheduleDialog name={name} query={reference} close={close} />}
-      {open === 'save' && (
+      {open === 'download' && (
+        <DownloadDialog name={name} query={referenceTo(shown)} close={close}>
+          {!isRun && (
+            <p>
+              O arquivo traz o resultado que está na tela. Para baixar o que você mudou depois, use antes
+              Executar.
+            </p>
+          )}
+        </DownloadDialog>
+      )}
+      {open === 'schedule' && <ScheduleDialog name={name} query={referenceTo(query)} close={close} />}
+      {open === 'save' && !isOutdated && (
         <SaveQueryDialog
           saved={saved}
           parameters={parameters}

@@ -1,10 +1,11 @@
 import { Button, Kbd } from '@mantine/core';
 import IconPlay from '@tabler/icons-react/icons/IconPlayerPlay';
 import { useQueryClient } from '@tanstack/react-query';
-import { useNavigate } from '@tanstack/react-router';
+import { useNavigate, useSearch } from '@tanstack/react-router';
 import { useEffect, useRef, useState } from 'react';
 import type { LakeAnswer, SavedQuery } from '../../../../src/client/openapi.ts';
 import { hiddenDefaultNotices } from '../../../../src/shared/wording/query-notices.ts';
+import { instantInWords } from '../../format.ts';
 import { useAction } from '../../parts/action.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { Violations } from '../../parts/field.tsx';
@@ -16,8 +17,9 @@ import { useScratch } from '../../session/drafts.ts';
 import { useDesk } from '../../session/session.tsx';
 import { exampleQuery, sampleQuery } from './example-query.ts';
 import { Examples } from './examples.tsx';
+import { useLinkedValues } from './linked-values.ts';
 import { ParameterFields } from './parameter-fields.tsx';
-import { type Parameter, parametersIn, typedInLink, withTyped } from './parameters.ts';
+import { linkValues, type Parameter, parametersIn, withTyped } from './parameters.ts';
 import { type EditedQuery, QueryActions } from './query-actions.tsx';
 import { QueryNotices, QueryProblem } from './query-notices.tsx';
 import { Result } from './result.tsx';
@@ -31,19 +33,27 @@ const emptyQuery: EditedQuery = { sql: '', parameters: [], chart: null, timeZone
 
 /** The query in the editor: what is saved, with the user's changes and the values that they typed. */
 const useEditedQuery = (saved: SavedQuery | undefined) => {
-  const draft = useScratch<Partial<EditedQuery>>(`consulta ${saved?.id ?? ''}`, () => ({}));
-  const [typed, setTyped] = useState(typedInLink);
+  const draft = useScratch<Partial<EditedQuery> & { basedOn?: string }>(
+    `consulta ${saved?.id ?? ''}`,
+    () => ({}),
+  );
+  const { typed, setTyped, applied, apply } = useLinkedValues();
 
   const { sql, parameters: known, chart, timeZone } = { ...(saved ?? emptyQuery), ...draft.state };
   const declared = parametersIn(sql, known, typed);
-  const change = (part: Partial<EditedQuery>): void => draft.setState({ ...draft.state, ...part });
+  const change = (part: Partial<EditedQuery>): void =>
+    draft.setState({ basedOn: saved?.version, ...draft.state, ...part });
   const retype = (name: string, type: Parameter['type']): void =>
     change({ parameters: [...known.filter((each) => each.name !== name), { name, type, value: null }] });
 
   return {
     query: { sql, parameters: withTyped(declared, typed), chart, timeZone },
     fields: { parameters: declared, typed, onChange: setTyped, retype },
+    applied,
+    apply,
     change,
+    isOutdated: (draft.state.basedOn ?? saved?.version) !== saved?.version,
+    keepChanges: () => draft.setState({ ...draft.state, basedOn: saved?.version }),
     discardChanges: () => draft.setState({}),
   };
 };
@@ -66,22 +76,24 @@ const useCatalog = (): Catalog => {
 };
 
 /** Runs the edited query. An error's place is known only until the SQL changes. */
-const useRun = ({ sql, parameters, timeZone }: EditedQuery) => {
+const useRun = (query: EditedQuery) => {
+  const { sql, parameters, timeZone } = query;
   const { call } = useDesk();
-  const [answer, setAnswer] = useState<LakeAnswer>();
-  const [sent, setSent] = useState('');
+  const [result, setResult] = useState<{ answer: LakeAnswer; shown: EditedQuery }>();
+  const [sent, setSent] = useState<EditedQuery>();
   const { run, busy, problem } = useAction(async () => {
-    setSent(sql);
-    setAnswer(await call('POST /v1/sql', { body: { sql, parameters, timeZone } }));
+    setSent(query);
+    setResult({ answer: await call('POST /v1/sql', { body: { sql, parameters, timeZone } }), shown: query });
   });
 
   return {
     run,
     busy,
     problem,
-    answer,
+    answer: result?.answer,
+    shown: result?.shown,
     sent,
-    error: problem && sent === sql ? errorRange(sql, problem) : undefined,
+    error: problem && sent?.sql === sql ? errorRange(sql, problem) : undefined,
   };
 };
 
@@ -89,21 +101,29 @@ type Props = { saved: SavedQuery | undefined; table: string | undefined };
 
 /** The SQL editor above its result, or above the chosen table. A saved query runs as soon as it is opened. */
 export const QueryEditor = ({ saved, table }: Props) => {
-  const { query, fields, change, discardChanges } = useEditedQuery(saved);
-  const { run, busy, problem, answer, sent, error } = useRun(query);
+  const { query, fields, applied, apply, change, isOutdated, keepChanges, discardChanges } =
+    useEditedQuery(saved);
+  const { run, busy, problem, answer, shown, sent, error } = useRun(query);
   const catalog = useCatalog();
   const areaName = useAreaNames();
   const navigate = useNavigate();
-  // biome-ignore lint/correctness/useExhaustiveDependencies: only on arrival; the editor is remounted for another query
+  const { busca } = useSearch({ from: '/lake' });
+  // biome-ignore lint/correctness/useExhaustiveDependencies: only on arrival, and when a link brings other values
   useEffect(() => {
-    if (saved) void run();
-  }, []);
+    const isNew = !sent || linkValues(sent.parameters) !== linkValues(query.parameters);
+    if (saved && isNew) void run();
+  }, [applied]);
 
   const editor = useRef<SqlEditorHandle>(null);
   const isEmpty = query.sql.trim() === '';
   const insert = (text: string) => editor.current?.insert(isEmpty ? sampleQuery(text) : text);
   const closeTable = () =>
-    navigate({ to: '/lake', search: { consulta: saved?.id }, hash: true, replace: true });
+    navigate({ to: '/lake', search: { consulta: saved?.id, busca }, hash: true, replace: true });
+  const submit = async (): Promise<void> => {
+    void run();
+    await apply();
+    if (table) await closeTable();
+  };
 
   return (
     <Page
@@ -119,10 +139,24 @@ export const QueryEditor = ({ saved, table }: Props) => {
           </p>
         </Notice>
       )}
+      {saved && isOutdated && (
+        <Notice tone="warn" title={`Esta consulta foi salva de novo ${instantInWords(saved.changedAt)}`}>
+          <p>O editor mostra as suas alterações, feitas sobre a versão anterior. A versão salva é esta:</p>
+          <pre className="saved-sql">{saved.sql}</pre>
+          <div className="actions">
+            <Button variant="default" size="xs" onClick={discardChanges}>
+              Usar a versão salva
+            </Button>
+            <Button variant="default" size="xs" onClick={keepChanges}>
+              Manter as minhas alterações
+            </Button>
+          </div>
+        </Notice>
+      )}
       <QueryNotices notices={hiddenDefaultNotices({ ...query, hiddenDefaults: saved?.hiddenDefaults })} />
       <div className="workbench">
         <Violations value={problem?.violations ?? []}>
-          <Form id="consulta" send={() => Promise.all([run(), table && closeTable()])} className="stack">
+          <Form id="consulta" send={submit} className="stack">
             <SqlEditor
               ref={editor}
               sql={query.sql}
@@ -149,12 +183,18 @@ export const QueryEditor = ({ saved, table }: Props) => {
           >
             Executar
           </Button>
-          <QueryActions query={query} saved={saved} discardChanges={discardChanges} />
+          <QueryActions
+            query={query}
+            shown={table ? undefined : shown}
+            saved={saved}
+            isOutdated={isOutdated}
+            discardChanges={discardChanges}
+          />
         </div>
         {isEmpty && !table && !answer && (
           <Examples tables={catalog.tables} onChoose={(sql) => editor.current?.insert(sql)} />
         )}
-        {problem && <QueryProblem problem={problem} sql={sent} tables={catalog.tables} />}
+        {problem && <QueryProblem problem={problem} sql={sent?.sql} tables={catalog.tables} />}
         {table && <TableView key={table} table={table} insert={insert} close={closeTable} />}
         {!table && answer && (
           <Result

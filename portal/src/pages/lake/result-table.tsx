@@ -5,7 +5,7 @@ import { cellText, isNumeric, typeWords } from './cells.ts';
 const maxShown = 500;
 
 export const ResultTable = ({
-  answer: { columns, rows, timeZone },
+  answer: { columns, rows, timeZone, hiddenColumns },
   label = 'Resultado da consulta',
 }: {
   answer: LakeAnswer;
@@ -35,7 +35,7 @@ export const ResultTable = ({
             {columns.map(({ name, type }, at) => (
               <td key={name} className={isNumeric(type) ? 'number' : undefined}>
                 <span className={row[at] === null ? 'faint' : undefined}>
-                  {cellText(row[at], { name, type }, timeZone)}
+                  {cellText(row[at], { name, type, isHidden: hiddenColumns?.includes(at) }, timeZone)}
                 </span>
               </td>
             ))}

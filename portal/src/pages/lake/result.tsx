@@ -124,7 +124,7 @@ export const Result = ({ answer, isOld, chosen, choose }: ResultProps) => {
 
 /** Shows each column of a single row as a figure, in its own unit. */
 export const Figures = ({
-  answer: { columns, rows, timeZone },
+  answer: { columns, rows, timeZone, hiddenColumns },
   choice,
 }: {
   answer: LakeAnswer;
@@ -139,7 +139,9 @@ export const Figures = ({
         <div key={column.name}>
           <dt>{column.name.replaceAll('_', ' ')}</dt>
           <dd className="figure">
-            {unit ? unitText(Number(value), unit) : cellText(value, column, timeZone)}
+            {unit
+              ? unitText(Number(value), unit)
+              : cellText(value, { ...column, isHidden: hiddenColumns?.includes(at) }, timeZone)}
           </dd>
         </div>
       );

@@ -2,12 +2,12 @@ import { useState } from 'react';
 import type { SavedQuery } from '../../../../src/client/openapi.ts';
 import { SwitchField } from '../../parts/field.tsx';
 import { type Parameter, valueWords, withSavedDefaults } from './parameters.ts';
-import { emptyHeading, type Heading, QueryUses, SaveDialog } from './sharing.tsx';
+import { type EditedHeading, emptyHeading, QueryUses, SaveDialog } from './sharing.tsx';
 
 type Props = {
   saved: SavedQuery | undefined;
   parameters: Parameter[];
-  save: (heading: Heading, defaults: Parameter[]) => Promise<void>;
+  save: (heading: EditedHeading, defaults: Parameter[]) => Promise<void>;
   close: () => void;
 };
 

@@ -12,6 +12,9 @@ import { useDesk } from '../../session/session.tsx';
 /** What a saved query and a dashboard both have. */
 export type Heading = Pick<SavedSummary, 'name' | 'about' | 'sharedWith'>;
 
+/** A heading with the version that its dialog showed, if it is already saved. */
+export type EditedHeading = Heading & { basedOn?: string };
+
 export const emptyHeading: Heading = { name: '', about: '', sharedWith: null };
 
 type AreaName = (areaId: string) => string;
@@ -89,16 +92,18 @@ export const SaveDialog = ({
   children,
 }: {
   title: string;
-  heading: Heading;
-  save: (heading: Heading) => Promise<void>;
+  heading: Heading & { version?: string };
+  save: (heading: EditedHeading) => Promise<void>;
   close: () => void;
   children?: ReactNode;
 }) => {
-  const [state, setState] = useState({
+  const stored = {
     name: heading.name,
     about: heading.about,
     sharedWith: heading.sharedWith ?? '',
-  });
+    ...(heading.version && { basedOn: heading.version }),
+  };
+  const [state, setState] = useState(stored);
   const field = fieldsOf(state, (part) => setState({ ...state, ...part }));
   const [areaId, setAreaId] = useState('');
   const isOther = state.sharedWith === otherArea;
@@ -107,6 +112,7 @@ export const SaveDialog = ({
     await save({ ...state, sharedWith: isOther ? areaId.trim() : state.sharedWith || null });
     close();
   });
+  if (send.problem?.reason === 'outdated_version' && state.basedOn !== stored.basedOn) setState(stored);
 
   return (
     <FormDialog title={title} action="Salvar" send={send} close={close}>

@@ -1,8 +1,8 @@
 import { TextInput } from '@mantine/core';
 import { useDebouncedValue } from '@mantine/hooks';
 import { Link } from '@tanstack/react-router';
-import { useState } from 'react';
 import { useApiQuery } from '../../parts/api-query.ts';
+import { useInAddress } from '../../parts/in-address.ts';
 import { QueryResult } from '../../parts/query-result.tsx';
 
 /** Labels of the lake's layers (the first part of a table name), most useful layer first. */
@@ -20,7 +20,7 @@ const columnWords = ({ name, about }: { name: string; about: string }): string =
 
 /** Lists the tables by layer, and searches their names, descriptions and columns. */
 export const Tables = ({ chosen }: { chosen: string | undefined }) => {
-  const [wanted, setWanted] = useState('');
+  const [wanted, setWanted] = useInAddress('busca');
   const [text] = useDebouncedValue(wanted.trim(), 200);
   const tables = useApiQuery('GET /v1/tables', { query: text === '' ? undefined : { q: text }, keep: true });
   return (

@@ -98,3 +98,22 @@ export const lossWords = ({ kind, column, values }: Loss): { name: string; detai
     detail: `${detail(column)}${values === null ? '' : ` ${quantity(values, 'valor', 'valores')}.`}`,
   };
 };
+
+const objectKinds: Record<string, string> = {
+  table: 'tabela',
+  column: 'coluna',
+  default: 'valor padrão',
+  check: 'restrição',
+  index: 'índice',
+  key: 'chave',
+  'foreign-key': 'chave estrangeira',
+  view: 'visão',
+  sequence: 'sequência',
+  procedure: 'procedimento',
+  function: 'função',
+  trigger: 'gatilho',
+  synonym: 'sinônimo',
+};
+
+/** Names a kind of database object. A rare one keeps SQL Server's name. */
+export const objectWords = (kind: string): string => objectKinds[kind] ?? kind;

@@ -5,13 +5,16 @@ import { quantity } from '../../../../src/shared/wording/formats.ts';
 import { count, instantAfterVerb, instantInWords } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { SelectField } from '../../parts/field.tsx';
+import { Notice } from '../../parts/notice.tsx';
 import { Page, Panel } from '../../parts/page.tsx';
 import { QueryResult } from '../../parts/query-result.tsx';
+import { saveFile } from '../../parts/save-file.ts';
 import { Facts, Section } from '../../parts/section.tsx';
 import { Glyph, StateWord, Verdict } from '../../parts/state.tsx';
 import { Table } from '../../parts/table.tsx';
+import { TechnicalMessage } from '../../parts/technical-message.tsx';
 import { duration } from '../insights/period.ts';
-import { claimOf, lossWords, stageMark, stageNames, states } from './migration-words.ts';
+import { claimOf, lossWords, objectWords, stageMark, stageNames, states } from './migration-words.ts';
 import './migrations.css';
 
 const route = getRouteApi('/migracao');
@@ -29,8 +32,8 @@ export const MigrationPage = () => {
   const one = useApiQuery('GET /v1/migrations/{id}', {
     path: { id: id ?? '' },
     when: id !== undefined,
-    again: (found) =>
-      found?.state === 'copying' || found?.state === 'frozen' || found?.phase === 'switching' ? 4_000 : false,
+    // A run sends events, but a rollback or a switch is no run.
+    again: () => 10_000,
   });
   const { data } = one;
   return (
@@ -71,7 +74,12 @@ export const MigrationPage = () => {
             </div>
             <Stages stages={migration.stages} hasFailed={migration.failure !== undefined} />
             {migration.losses.length > 0 && <Losses losses={migration.losses} />}
-            <Tables tables={migration.tables} />
+            <Tables
+              tables={migration.tables.map((table) => ({
+                ...table,
+                proven: table.proven && !migration.failure,
+              }))}
+            />
             <Databases {...migration} />
           </>
         )}
@@ -100,12 +108,8 @@ const Databases = ({ source, target }: Migration) => (
 
 const Failure = ({ runId, at, error }: NonNullable<Migration['failure']>) => (
   <div className="stack">
-    <Verdict
-      tone="bad"
-      word="Falhou"
-      title={`A última execução falhou ${instantAfterVerb(at)}`}
-      detail={error && `Causa: ${error}`}
-    />
+    <Verdict tone="bad" word="Falhou" title={`A última execução falhou ${instantAfterVerb(at)}`} />
+    {error && <TechnicalMessage text={error} isOpen />}
     <p>
       Resolva a causa e repita o mesmo comando de <code>lastro migrate</code>. Uma cópia interrompida continua
       de onde parou. O registro completo está em <code>lastro runs show {runId}</code>.
@@ -167,7 +171,7 @@ const Tables = ({ tables }: { tables: Migration['tables'] }) => (
         {
           name: 'Colunas idênticas',
           className: 'number wide-only',
-          of: ({ identicalColumns, columns }) => `${identicalColumns} de ${columns}`,
+          of: ({ proven, identicalColumns, columns }) => (proven ? `${identicalColumns} de ${columns}` : '–'),
         },
         { name: 'Resultado', of: (table) => <Result {...table} /> },
       ]}
@@ -183,28 +187,59 @@ const Result = ({ proven, identicalColumns, columns }: Migration['tables'][numbe
   );
 };
 
-const save = (name: string, text: string): void => {
-  const url = URL.createObjectURL(new Blob([text], { type: 'application/jose' }));
-  const link = document.createElement('a');
-  link.href = url;
-  link.download = name;
-  link.click();
-  URL.revokeObjectURL(url);
-};
+type Scope = NonNullable<Migration['certificateScope']>;
 
-const Certificate = ({ migration: { id, rows, certificate } }: { migration: Migration }) => (
+/** What a certificate leaves out. Its own sentences are signed, and so are shown as they are. */
+const Limits = ({ leftBehind, notProven }: Scope) => (
+  <>
+    {leftBehind.length > 0 && (
+      <Section title="O que ficou na origem">
+        <ul className="lines losses">
+          {leftBehind.map(({ kind, name }) => (
+            <li key={`${kind} ${name}`}>
+              <code>{name}</code> <small>{objectWords(kind)}</small>
+            </li>
+          ))}
+        </ul>
+      </Section>
+    )}
+    {notProven.length > 0 && (
+      <Section title="O que o certificado não prova">
+        <ul className="dotted soft" lang="en">
+          {notProven.map((sentence) => (
+            <li key={sentence}>{sentence}</li>
+          ))}
+        </ul>
+      </Section>
+    )}
+  </>
+);
+
+const Certificate = ({
+  migration: { id, rows, certificate, certificateScope: scope },
+}: {
+  migration: Migration;
+}) => (
   <Panel label="Certificado" narrow>
     <Section title="Certificado">
       {certificate ? (
         <div className="stack certificate">
+          {scope?.isCurrent === false && (
+            <Notice tone="warn" title="Este certificado é de um estado anterior">
+              <p>Ele não vale para os dados que estão agora no destino. Uma nova conferência emite outro.</p>
+            </Notice>
+          )}
           <Facts
             rows={[
               ['Emitido', instantInWords(certificate.issuedAt)],
-              ['Linhas', count(rows)],
+              ['Linhas', scope?.isCurrent ? count(rows) : null],
             ]}
           />
-          <Button variant="default" onClick={() => save(`${id}.jws`, certificate.jws)}>
-            Baixar certificado
+          <Button
+            variant="default"
+            onClick={() => saveFile(new Blob([certificate.jws], { type: 'application/jose' }), `${id}.jws`)}
+          >
+            {scope?.isCurrent ? 'Baixar certificado' : 'Baixar o certificado anterior'}
           </Button>
           <p className="faint">
             Qualquer pessoa o confere com as <a href="/.well-known/jwks.json">chaves públicas do banco</a>,
@@ -215,6 +250,7 @@ const Certificate = ({ migration: { id, rows, certificate } }: { migration: Migr
         <p className="soft">Ainda não há: a conferência não terminou.</p>
       )}
     </Section>
+    {scope && <Limits {...scope} />}
     <Section title="Como é provado">
       <p className="soft">Cada linha é lida de novo no destino e comparada com a origem, byte por byte.</p>
     </Section>

@@ -1,6 +1,8 @@
 import { useState } from 'react';
+import { ApiProblem } from '../../api/problem.ts';
 import { useAction } from '../../parts/action.ts';
 import type { useAreas } from '../../parts/areas.ts';
+import { blank, mistakeIf, refuse } from '../../parts/checks.ts';
 import { SelectField, TextField } from '../../parts/field.tsx';
 import { FormDialog } from '../../parts/form-dialog.tsx';
 import { useDesk } from '../../session/session.tsx';
@@ -14,26 +16,22 @@ const OtherArea = ({ choose, close }: { choose: (areaId: string) => void; close:
   const { call } = useDesk();
   const [code, setCode] = useState('');
   const find = useAction(async () => {
-    const { areaId } = await call('GET /v1/areas/{areaId}/standards', { path: { areaId: code.trim() } });
+    refuse(blank('/code', code));
+    const path = { areaId: code.trim() };
+    const { areaId } = await call('GET /v1/areas/{areaId}/standards', { path }).catch((error: unknown) => {
+      const isUnknown = error instanceof ApiProblem && [400, 404, 422].includes(error.status);
+      refuse(mistakeIf(isUnknown, '/code', 'Não há área com este código.'));
+      throw error;
+    });
+
     choose(areaId);
     close();
   });
 
-  const isUnknown = [400, 404, 422].includes(find.problem?.status ?? 0);
   return (
-    <FormDialog
-      title="Outra área"
-      action="Usar esta área"
-      send={isUnknown ? { ...find, problem: undefined } : find}
-      close={close}
-    >
+    <FormDialog title="Outra área" action="Usar esta área" send={find} close={close}>
       <p>Uma área de outro sistema só entra na lista depois da sua primeira ordem.</p>
-      <TextField label="Código da área" required value={code} onChange={setCode} />
-      {isUnknown && (
-        <p role="alert" className="error">
-          Não há área com este código.
-        </p>
-      )}
+      <TextField label="Código da área" pointer="/code" required value={code} onChange={setCode} />
     </FormDialog>
   );
 };

@@ -7,7 +7,6 @@ import type { Body } from '../../api/client.ts';
 import { ApiProblem, type Violation } from '../../api/problem.ts';
 import { useAction } from '../../parts/action.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
-import { retryWhileInProgress } from '../../parts/retry-in-progress.ts';
 import type { useDraft } from '../../session/drafts.ts';
 import { useDesk } from '../../session/session.tsx';
 import { type GeneratedRules, missingOf, type NewOrderState, orderBody } from './form.ts';
@@ -54,7 +53,7 @@ export const useSimulation = (
   state: NewOrderState,
   standards: AreaStandards | undefined,
   made: GeneratedRules | undefined,
-  { keyOf, forget }: Pick<ReturnType<typeof useDraft>, 'keyOf' | 'forget'>,
+  { forget }: Pick<ReturnType<typeof useDraft>, 'forget'>,
   onCreated: (orderKey: string) => Promise<void>,
 ): Simulated => {
   const { call } = useDesk();
@@ -91,9 +90,7 @@ export const useSimulation = (
         return setRefusal({ content, violations: problem.violations });
       }
     }
-    const placed = await retryWhileInProgress(() =>
-      call('POST /v1/orders', { body, idempotencyKey: keyOf(body) }),
-    );
+    const placed = await call('POST /v1/orders', { body });
     forget();
     await onCreated(placed.orderKey);
     // Refetch the list of bank departments (areas), which may have been fetched before the server knew the

@@ -2,7 +2,7 @@ import { Button } from '@mantine/core';
 import { Link } from '@tanstack/react-router';
 import type { Operations as Operation } from '../../../../src/client/openapi.ts';
 import { quantity } from '../../../../src/shared/wording/formats.ts';
-import { count, time } from '../../format.ts';
+import { count, instantInWords, time } from '../../format.ts';
 import { useChange } from '../../parts/action.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { Page } from '../../parts/page.tsx';
@@ -11,6 +11,7 @@ import { QueryResult } from '../../parts/query-result.tsx';
 import { Section } from '../../parts/section.tsx';
 import { StateWord, Verdict } from '../../parts/state.tsx';
 import { type Column, Table } from '../../parts/table.tsx';
+import { TechnicalMessage } from '../../parts/technical-message.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { problemWords } from '../../words/problems.ts';
 import { partnerName } from '../../words/words.ts';
@@ -48,6 +49,7 @@ const Standing = ({ operation }: { operation: Operation }) => {
   // Until the data flows are known, nobody can say that everything works.
   const isKnown = data !== undefined || verdict.tone !== 'good';
   const pending = queues.filter((one) => one.waiting + one.active + one.dead > 0);
+  const failing = queues.filter(({ failures }) => failures.length > 0);
   return (
     <>
       <div role="status">
@@ -96,6 +98,7 @@ const Standing = ({ operation }: { operation: Operation }) => {
           columns={queueColumns}
         />
       </Section>
+      {failing.length > 0 && <Failures queues={failing} />}
       <Backups />
       {sources.length > 0 && <RunMap flows={flows} sources={sources} today={at} />}
     </>
@@ -133,6 +136,22 @@ const queueColumns: readonly Column<Operation['queues'][number]>[] = [
     of: ({ queue, dead }) => dead > 0 && <Redrive queue={queue} dead={dead} />,
   },
 ];
+
+/** Says why the dead jobs of each queue failed. */
+const Failures = ({ queues }: Pick<Operation, 'queues'>) => (
+  <Section title="Por que pararam">
+    <ul className="lines">
+      {queues.flatMap(({ queue, failures }) =>
+        failures.map(({ error, lastAt }) => (
+          <li key={`${queue} ${error}`}>
+            <strong>{queueName(queue)}</strong> <small>última {instantInWords(lastAt)}</small>
+            <TechnicalMessage text={error} isOpen />
+          </li>
+        )),
+      )}
+    </ul>
+  </Section>
+);
 
 /** A button that requeues a queue's dead-lettered jobs. */
 const Redrive = ({ queue, dead }: { queue: string; dead: number }) => {

@@ -1,14 +1,13 @@
 import { Link, useNavigate } from '@tanstack/react-router';
-import { ApiProblem } from '../../api/problem.ts';
 import { useAction } from '../../parts/action.ts';
 import { useArea } from '../../parts/areas.ts';
+import { refuse } from '../../parts/checks.ts';
 import { fieldsOf, Violations } from '../../parts/field.tsx';
 import { Form } from '../../parts/form.tsx';
 import { FormErrors } from '../../parts/form-errors.tsx';
 import { Notice } from '../../parts/notice.tsx';
 import { Page } from '../../parts/page.tsx';
 import { ProblemNotice } from '../../parts/problem-notice.tsx';
-import { retryWhileInProgress } from '../../parts/retry-in-progress.ts';
 import { useDraft } from '../../session/drafts.ts';
 import { useDesk } from '../../session/session.tsx';
 import { AreaField } from '../new-order/area-field.tsx';
@@ -45,7 +44,7 @@ const emptySheet: Sheet = { common: emptyOrder(''), rows: [emptyRow(1)] };
 export const OrderSheetPage = () => {
   const { call } = useDesk();
   const navigate = useNavigate();
-  const { state, setState, keyOf, forget } = useDraft('planilha', () => emptySheet);
+  const { state, setState, forget } = useDraft('planilha', () => emptySheet);
   const { areas, areaId, standards } = useArea(state.common.areaId);
   const common = filledIn({ ...state.common, areaId }, standards.data, undefined);
   const change = (part: Partial<Sheet>): void => setState({ ...state, common, ...part });
@@ -60,12 +59,8 @@ export const OrderSheetPage = () => {
     change({ rows: all, excess: leftOut });
   });
   const create = useAction(async () => {
-    const unread = violationsOf(orders);
-    if (unread.length > 0)
-      throw new ApiProblem({ type: 'validation-failed', status: 422, title: 'unread', violations: unread });
-    const body = { orders: orders.map((order) => order.body) };
-    const idempotencyKey = keyOf(body);
-    await retryWhileInProgress(() => call('POST /v1/orders/batch', { body, idempotencyKey }));
+    refuse(violationsOf(orders));
+    await call('POST /v1/orders/batch', { body: { orders: orders.map((order) => order.body) } });
     forget();
     await navigate({ to: '/ordens', search: { visao: 'minhas' } });
   });

@@ -5,10 +5,10 @@ import { violationText } from '../../../../src/shared/wording/violations/violati
 import type { Violation } from '../../api/problem.ts';
 import { document as masked } from '../../format.ts';
 import { useChange } from '../../parts/action.ts';
+import { refuse } from '../../parts/checks.ts';
 import { Dialog } from '../../parts/dialog.tsx';
-import { AreaField, fieldsOf, Violations } from '../../parts/field.tsx';
+import { AreaField, fieldsOf } from '../../parts/field.tsx';
 import { Form } from '../../parts/form.tsx';
-import { FormErrors } from '../../parts/form-errors.tsx';
 import { Notice } from '../../parts/notice.tsx';
 import { TextDifferences } from '../../parts/signed-pdf/text-differences.tsx';
 import { useDesk } from '../../session/session.tsx';
@@ -82,10 +82,9 @@ const ReviewDialog = ({ close, ...props }: Props & { close: () => void }) => {
   const { call } = useDesk();
   const formId = useId();
   const [review, setReview] = useState<Review>({ signatures: item.reviewable, reason: '', evidence: '' });
-  const [refused, setRefused] = useState<readonly Violation[]>([]);
   const change = (part: Partial<Review>): void => {
     setReview({ ...review, ...part });
-    setRefused([]);
+    if (accept.problem) accept.clear();
   };
   const field = fieldsOf(review, change);
   const needsEvidence = review.signatures.some((index) =>
@@ -93,6 +92,8 @@ const ReviewDialog = ({ close, ...props }: Props & { close: () => void }) => {
   );
 
   const accept = useChange(async () => {
+    refuse(violationsOf(review, needsEvidence));
+
     const { evidence, ...body } = review;
     await call('POST /v1/orders/{orderKey}/signed-documents/{sha256}/accept', {
       path: { orderKey: order.orderKey, sha256: item.sha256 },
@@ -100,11 +101,6 @@ const ReviewDialog = ({ close, ...props }: Props & { close: () => void }) => {
     });
     close();
   });
-  const submit = (): void => {
-    const violations = violationsOf(review, needsEvidence);
-    setRefused(violations);
-    if (violations.length === 0) void accept.run();
-  };
 
   return (
     <Dialog
@@ -124,24 +120,21 @@ const ReviewDialog = ({ close, ...props }: Props & { close: () => void }) => {
         </>
       }
     >
-      <Violations value={refused}>
-        <Form id={formId} send={submit} className="stack">
-          {refused.length > 0 ? <FormErrors violations={refused} /> : <FormErrors problem={accept.problem} />}
-          <ReviewWarnings item={item} />
-          <Documents {...props} />
-          <Doubts item={item} chosen={review.signatures} choose={(signatures) => change({ signatures })} />
-          {needsEvidence && (
-            <AreaField
-              label="Prova da identidade"
-              hint={evidenceHint}
-              required
-              maxLength={2_000}
-              {...field('evidence')}
-            />
-          )}
-          <AreaField label="Motivo" hint={reasonHint} required maxLength={2_000} {...field('reason')} />
-        </Form>
-      </Violations>
+      <Form id={formId} send={accept.run} problem={accept.problem} className="stack">
+        <ReviewWarnings item={item} />
+        <Documents {...props} />
+        <Doubts item={item} chosen={review.signatures} choose={(signatures) => change({ signatures })} />
+        {needsEvidence && (
+          <AreaField
+            label="Prova da identidade"
+            hint={evidenceHint}
+            required
+            maxLength={2_000}
+            {...field('evidence')}
+          />
+        )}
+        <AreaField label="Motivo" hint={reasonHint} required maxLength={2_000} {...field('reason')} />
+      </Form>
     </Dialog>
   );
 };

@@ -7,6 +7,7 @@ import type { Order } from '../../../../src/client/openapi.ts';
 import { ApiProblem } from '../../api/problem.ts';
 import { instantInWords } from '../../format.ts';
 import { useChange } from '../../parts/action.ts';
+import { blank, mistakeIf, refuse } from '../../parts/checks.ts';
 import { Confirm } from '../../parts/confirm.tsx';
 import { AreaField, TextField } from '../../parts/field.tsx';
 import { FormDialog } from '../../parts/form-dialog.tsx';
@@ -44,9 +45,8 @@ const Cancel = ({ order: { orderKey, requester }, close }: DialogProps) => {
 const Withdraw = ({ order: { orderKey, requester, remindable, state }, close }: DialogProps) => {
   const { call } = useDesk();
   const [reason, setReason] = useState('');
-  const [isTried, setTried] = useState(false);
-  const isMissing = reason.trim().length < 3;
   const withdraw = useChange(async () => {
+    refuse(mistakeIf(reason.trim().length < 3, '/reason', 'Escreva o motivo da retirada.'));
     await call('POST /v1/orders/{orderKey}/withdraw', { path: { orderKey }, body: { reason } });
     close();
   });
@@ -56,7 +56,7 @@ const Withdraw = ({ order: { orderKey, requester, remindable, state }, close }: 
       action="Retirar ordem"
       busy={withdraw.busy}
       problem={withdraw.problem}
-      onConfirm={() => (isMissing ? setTried(true) : void withdraw.run())}
+      onConfirm={() => void withdraw.run()}
       onClose={close}
     >
       <p>
@@ -67,17 +67,13 @@ const Withdraw = ({ order: { orderKey, requester, remindable, state }, close }: 
       </p>
       <AreaField
         label="Motivo"
+        pointer="/reason"
         hint="Fica no histórico; quem assina não o vê."
         required
         maxLength={500}
         value={reason}
         onChange={setReason}
       />
-      {isTried && isMissing && (
-        <p role="alert" className="error">
-          Escreva o motivo da retirada.
-        </p>
-      )}
     </Confirm>
   );
 };
@@ -121,6 +117,7 @@ const Extend = ({ order: { orderKey, signing, remindable }, close }: DialogProps
   const [signingDeadline, setDeadline] = useState('');
   const [reason, setReason] = useState('');
   const extend = useChange(async () => {
+    refuse(blank('/signingDeadline', signingDeadline));
     await call('POST /v1/orders/{orderKey}/extend', {
       path: { orderKey },
       body: { signingDeadline, reason },
@@ -145,6 +142,7 @@ const Extend = ({ order: { orderKey, signing, remindable }, close }: DialogProps
       />
       <AreaField
         label="Motivo"
+        pointer="/reason"
         hint="Fica no histórico; quem assina não o vê."
         required={false}
         maxLength={500}

@@ -1,15 +1,15 @@
 import { Button, Checkbox, FileButton } from '@mantine/core';
 import { useId, useState } from 'react';
 import type { Order } from '../../../../src/client/openapi.ts';
-import type { Violation } from '../../api/problem.ts';
-import { isoDay } from '../../format.ts';
+import { date, day, isoDay } from '../../format.ts';
 import { useChange } from '../../parts/action.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
+import { mistakeIf, refuse } from '../../parts/checks.ts';
 import { Dialog } from '../../parts/dialog.tsx';
 import { Documents, documentExtensions, maxDocumentBytes } from '../../parts/documents.tsx';
-import { TextField, Violations } from '../../parts/field.tsx';
+import { TextField } from '../../parts/field.tsx';
 import { Form } from '../../parts/form.tsx';
-import { FormErrors } from '../../parts/form-errors.tsx';
+import { Notice } from '../../parts/notice.tsx';
 import { Section } from '../../parts/section.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { partyName } from '../../words/words.ts';
@@ -19,6 +19,7 @@ import { PendingChanges } from './pending-changes.tsx';
 import {
   checkSignatureForm,
   isCorrection,
+  isLongBefore,
   paperDaysOf,
   type SignatureForm,
   signersOf,
@@ -52,13 +53,29 @@ export const RecordSignatures = ({ order, close }: { order: Order; close: () => 
   const { call } = useDesk();
   const formId = useId();
   const [form, setForm] = useState<SignatureForm>({ chosen: [], other: '', signedOn: '', file: null });
-  const [refused, setRefused] = useState<readonly Violation[]>([]);
   const change: Fields['change'] = (part) => {
     setForm({ ...form, ...part });
-    setRefused([]);
+    if (send.problem) send.clear();
   };
   const isFileOptional = isCorrection(form, paperDaysOf(order));
-  const send = useChange(async (file: File | null) => {
+  const isEarly = isLongBefore(form.signedOn, order);
+  const send = useChange(async () => {
+    const unstated = signersOfSeveral(order, form).some(
+      ({ document }) => !form.capacities?.[document]?.length,
+    );
+    refuse(
+      checkSignatureForm(form, { today: isoDay(new Date()), maxBytes: maxDocumentBytes, isFileOptional }),
+      mistakeIf(unstated, '/capacities', 'Marque por quem cada pessoa assinou.'),
+    );
+    refuse(
+      mistakeIf(
+        isEarly && form.confirmedDay !== form.signedOn,
+        '/signedOn',
+        'Corrija a data, ou confirme-a abaixo.',
+      ),
+    );
+
+    const { file } = form;
     const path = { orderKey: order.orderKey };
     const scan =
       file &&
@@ -73,18 +90,6 @@ export const RecordSignatures = ({ order, close }: { order: Order; close: () => 
     await call('POST /v1/orders/{orderKey}/signatures', { path, body: { signatures } });
     close();
   });
-  const submit = (): void => {
-    const violations = checkSignatureForm(form, {
-      today: isoDay(new Date()),
-      maxBytes: maxDocumentBytes,
-      isFileOptional,
-    });
-    const unstated = signersOfSeveral(order, form)
-      .filter(({ document }) => !form.capacities?.[document]?.length)
-      .map((_, index) => ({ pointer: `/capacities/${index}`, text: 'Marque por quem cada pessoa assinou.' }));
-    setRefused([...violations, ...unstated]);
-    if (violations.length + unstated.length === 0) void send.run(form.file);
-  };
   return (
     <Dialog
       opened
@@ -103,37 +108,46 @@ export const RecordSignatures = ({ order, close }: { order: Order; close: () => 
         </>
       }
     >
-      <Violations value={refused}>
-        <Form id={formId} send={submit} className="stack">
-          {refused.length > 0 ? <FormErrors violations={refused} /> : <FormErrors problem={send.problem} />}
-          <PendingChanges order={order} uncached />
-          <p>
-            Confira as assinaturas no papel: o registro não pode ser desfeito. Se foram feitas em dias
-            diferentes, registre um dia de cada vez. Para corrigir uma data enquanto a ordem não estiver
-            assinada, registre a mesma pessoa de novo.
-          </p>
-          <Checkbox.Group
-            label="Quem assinou"
-            value={[...form.chosen]}
-            onChange={(chosen) => change({ chosen })}
-          >
-            <div className={`stack ${styles.choices}`}>
-              {signersToAsk(order).map(({ document, name }) => (
-                <Checkbox key={document} value={document} label={name} />
-              ))}
-            </div>
-          </Checkbox.Group>
-          <TextField
-            label="CPF de outra pessoa que assinou"
-            pointer="/other"
-            required={false}
-            value={form.other}
-            onChange={(other) => change({ other })}
-          />
-          <Capacities order={order} form={form} change={change} />
-          <WhenAndPaper form={form} change={change} isFileOptional={isFileOptional} />
-        </Form>
-      </Violations>
+      <Form id={formId} send={send.run} problem={send.problem} className="stack">
+        <PendingChanges order={order} uncached />
+        <p>
+          Confira as assinaturas no papel: o registro não pode ser desfeito. Se foram feitas em dias
+          diferentes, registre um dia de cada vez. Para corrigir uma data enquanto a ordem não estiver
+          assinada, registre a mesma pessoa de novo.
+        </p>
+        <Checkbox.Group
+          label="Quem assinou"
+          value={[...form.chosen]}
+          onChange={(chosen) => change({ chosen })}
+        >
+          <div className={`stack ${styles.choices}`}>
+            {signersToAsk(order).map(({ document, name }) => (
+              <Checkbox key={document} value={document} label={name} />
+            ))}
+          </div>
+        </Checkbox.Group>
+        <TextField
+          label="CPF de outra pessoa que assinou"
+          pointer="/other"
+          required={false}
+          value={form.other}
+          onChange={(other) => change({ other })}
+        />
+        <Capacities order={order} form={form} change={change} />
+        <WhenAndPaper form={form} change={change} isFileOptional={isFileOptional} />
+        {isEarly && (
+          <Notice tone="warn" title={`O papel foi mesmo assinado em ${date(form.signedOn)}?`}>
+            <p>A ordem é de {day(order.createdAt)}. Confira o dia, o mês e o ano.</p>
+            <Checkbox
+              label="Sim, essa é a data do papel"
+              checked={form.confirmedDay === form.signedOn}
+              onChange={({ currentTarget }) =>
+                change({ confirmedDay: currentTarget.checked ? form.signedOn : undefined })
+              }
+            />
+          </Notice>
+        )}
+      </Form>
     </Dialog>
   );
 };

@@ -2,6 +2,7 @@ import { Button } from '@mantine/core';
 import { useState } from 'react';
 import type { Order, SignedDocument } from '../../../../src/client/openapi.ts';
 import { useChange } from '../../parts/action.ts';
+import { mistakeIf, refuse } from '../../parts/checks.ts';
 import { Confirm } from '../../parts/confirm.tsx';
 import { AreaField } from '../../parts/field.tsx';
 import { useDesk } from '../../session/session.tsx';
@@ -25,10 +26,9 @@ export const RejectDocument = (props: Props) => {
 const RejectionDialog = ({ order: { orderKey }, item, close }: Props & { close: () => void }) => {
   const { call } = useDesk();
   const [reason, setReason] = useState('');
-  const [isTried, setTried] = useState(false);
-  const isMissing = reason.trim().length < 3;
 
   const reject = useChange(async () => {
+    refuse(mistakeIf(reason.trim().length < 3, '/reason', 'Escreva o motivo da recusa.'));
     await call('POST /v1/orders/{orderKey}/signed-documents/{sha256}/reject', {
       path: { orderKey, sha256: item.sha256 },
       body: { reason },
@@ -43,19 +43,21 @@ const RejectionDialog = ({ order: { orderKey }, item, close }: Props & { close: 
       keep="Voltar"
       busy={reject.busy}
       problem={reject.problem}
-      onConfirm={() => (isMissing ? setTried(true) : void reject.run())}
+      onConfirm={() => void reject.run()}
       onClose={close}
     >
       <p>
         Este arquivo não poderá mais ser aceito. A ordem continua aberta para um novo, e as assinaturas que já
         contam são mantidas.
       </p>
-      <AreaField label="Motivo" required maxLength={2_000} value={reason} onChange={setReason} />
-      {isTried && isMissing && (
-        <p role="alert" className="error">
-          Escreva o motivo da recusa.
-        </p>
-      )}
+      <AreaField
+        label="Motivo"
+        pointer="/reason"
+        required
+        maxLength={2_000}
+        value={reason}
+        onChange={setReason}
+      />
     </Confirm>
   );
 };

@@ -1,7 +1,8 @@
 import type { Order } from '../../../../src/client/openapi.ts';
+import { isLocalDate } from '../../../../src/shared/local-days.ts';
 import { violationText } from '../../../../src/shared/wording/violations/violations.ts';
 import type { Violation } from '../../api/problem.ts';
-import { date, document as masked, plainDocument } from '../../format.ts';
+import { date, isoDay, document as masked, plainDocument } from '../../format.ts';
 import { signatureOf } from './who-signs.ts';
 
 export type SignatureForm = {
@@ -12,6 +13,8 @@ export type SignatureForm = {
   /** For a person who stands for several parties: the CPFs and CNPJs of those that they signed for. */
   readonly capacities?: Readonly<Record<string, readonly string[]>>;
   readonly signedOn: string;
+  /** The day that the user has confirmed, although it lies long before the order. */
+  readonly confirmedDay?: string | undefined;
   readonly file: File | null;
 };
 
@@ -66,6 +69,14 @@ export const isCorrection = (form: SignatureForm, days: ReadonlyMap<string, stri
 
 /** How far back the API accepts a day. */
 const maxYears = 5;
+
+/** A paper is often signed some days before its order is entered. Much earlier, the day is more likely mistyped. */
+const maxDaysBeforeOrder = 30;
+
+/** Whether a day lies so long before an order that the form asks about it. */
+export const isLongBefore = (day: string, { createdAt }: Pick<Order, 'createdAt'>): boolean =>
+  Date.parse(isoDay(new Date(createdAt))) - Date.parse(day) > maxDaysBeforeOrder * 86_400_000 &&
+  isLocalDate(day);
 
 /** Validates the form before its file is uploaded, because an uploaded scan stays attached to the order. */
 export const checkSignatureForm = (

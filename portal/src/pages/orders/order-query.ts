@@ -1,6 +1,9 @@
 import { money } from '../../../../src/shared/wording/formats.ts';
+import { violationText } from '../../../../src/shared/wording/violations/violations.ts';
 import type { Query } from '../../api/client.ts';
+import type { Violation } from '../../api/problem.ts';
 import { centsOf, plainDocument, startOfDay } from '../../format.ts';
+import { badAmount, badPeriod, mistakeIf } from '../../parts/checks.ts';
 
 type AnyListQuery = Query<'GET /v1/orders'>;
 
@@ -78,6 +81,19 @@ export const orderQuery = ({
   maxAmountCents: centsOf(maximo ?? '') ?? undefined,
   cursor: pagina,
 });
+
+/** Returns what is wrong with the filters. The list shows nothing rather than ignore one. */
+export const filterMistakes = ({ busca, de, ate, minimo = '', maximo = '' }: OrderSearch): Violation[] => [
+  ...mistakeIf(busca?.trim().length === 1, '/busca', violationText('too_short', { min: 2 })),
+  ...badPeriod(['/de', de], ['/ate', ate]),
+  ...badAmount('/minimo', minimo),
+  ...badAmount('/maximo', maximo),
+  ...mistakeIf(
+    (centsOf(maximo) ?? Infinity) < (centsOf(minimo) ?? 0),
+    '/maximo',
+    'O máximo é menor que o mínimo.',
+  ),
+];
 
 /** Returns a label for each amount filter that is set, such as "até R$ 500,00". */
 export const amountWords = (search: OrderSearch): Record<'minimo' | 'maximo', string | undefined> => {

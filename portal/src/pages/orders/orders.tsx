@@ -4,19 +4,22 @@ import { getRouteApi } from '@tanstack/react-router';
 import { useEffect, useRef, useState } from 'react';
 import { quantity } from '../../../../src/shared/wording/formats.ts';
 import { useLetterKeys } from '../../frame/keys.ts';
+import { useAction } from '../../parts/action.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { useAreas } from '../../parts/areas.ts';
+import { refuse } from '../../parts/checks.ts';
 import { MoneyField, SelectField, TextField } from '../../parts/field.tsx';
 import { Form } from '../../parts/form.tsx';
 import { ButtonLink, ExportLink } from '../../parts/links.tsx';
 import { Page } from '../../parts/page.tsx';
 import { ProblemNotice } from '../../parts/problem-notice.tsx';
+import { ViolationList } from '../../parts/violation-list.tsx';
 import { Waiting } from '../../parts/waiting.tsx';
 import { useLive } from '../../session/live.tsx';
 import { failureOptions } from '../../words/order-state.ts';
 import { NoOrders } from './no-orders.tsx';
 import { OrderPreview } from './order-preview.tsx';
-import { exportSearch, type OrderSearch, orderQuery } from './order-query.ts';
+import { exportSearch, filterMistakes, type OrderSearch, orderQuery } from './order-query.ts';
 import { OrderTable, rowKeys } from './order-table.tsx';
 import { Filtered, Views } from './views.tsx';
 import './orders.css';
@@ -27,11 +30,14 @@ const route = getRouteApi('/ordens');
 export const OrdersPage = () => {
   const search = route.useSearch();
   const navigate = route.useNavigate();
+  const mistakes = filterMistakes(search);
+  const isValid = mistakes.length === 0;
   const { data, error, isFetching, isPlaceholderData, refetch } = useApiQuery('GET /v1/orders', {
     query: orderQuery(search),
+    when: isValid,
     keep: true,
   });
-  const orders = data?.items ?? [];
+  const orders = (isValid && data?.items) || [];
   const look = (ordem: string | undefined): void =>
     void navigate({ search: (before) => ({ ...before, ordem }), replace: true, resetScroll: false });
   const step = (by: 1 | -1): void => {
@@ -64,12 +70,20 @@ export const OrdersPage = () => {
       <Views search={search} />
       <NewOrders again={refetch} />
       <Filtered search={search} />
+      {!isValid && (
+        <ViolationList
+          violations={mistakes.map(({ pointer, text }) => ({
+            pointer,
+            text: `Filtro “${pointer.slice(1)}”: ${text}`,
+          }))}
+        />
+      )}
       {error && <ProblemNotice problem={error} retry={refetch} />}
       <Waiting for="Carregando ordens" while={isFetching && !data} />
       {orders.length > 0 && (
         <OrderTable orders={orders} selected={selected} look={look} isOld={isPlaceholderData} />
       )}
-      {data && orders.length === 0 && <NoOrders search={search} />}
+      {isValid && data && orders.length === 0 && <NoOrders search={search} />}
       {orders.length > 0 && <Foot search={search} next={data?.next ?? null} />}
     </Page>
   );
@@ -109,8 +123,7 @@ const SearchBox = ({ search }: { search: OrderSearch }) => {
   const [text, setText] = useState(search.busca ?? '');
   useEffect(() => setText(search.busca ?? ''), [search.busca]);
 
-  // The API needs a search text of at least two characters.
-  const busca = text.trim().length > 1 ? text.trim() : undefined;
+  const busca = text.trim() || undefined;
   return (
     <Form send={() => navigate({ search: { ...search, busca, pagina: undefined, ordem: undefined } })}>
       <TextInput
@@ -133,14 +146,17 @@ const Filters = ({ search }: { search: OrderSearch }) => {
   const [opened, setOpened] = useState(false);
   const [chosen, setChosen] = useState<OrderSearch>({});
   const field = (name: (typeof filterNames)[number]) => ({
+    pointer: `/${name}`,
     value: chosen[name] ?? '',
     onChange: (value: string) => setChosen({ ...chosen, [name]: value }),
   });
-  const apply = (): void => {
+  const apply = useAction(async () => {
+    refuse(filterMistakes(chosen));
     setOpened(false);
-    void navigate({ search: { ...search, ...chosen, pagina: undefined, ordem: undefined } });
-  };
+    await navigate({ search: { ...search, ...chosen, pagina: undefined, ordem: undefined } });
+  });
   const toggle = (): void => {
+    apply.clear();
     setChosen(Object.fromEntries(filterNames.map((name) => [name, search[name] ?? ''])));
     setOpened(!opened);
   };
@@ -152,7 +168,7 @@ const Filters = ({ search }: { search: OrderSearch }) => {
         </Button>
       </Popover.Target>
       <Popover.Dropdown>
-        <Form send={apply} className="stack">
+        <Form send={apply.run} problem={apply.problem} className="stack">
           {choices.length > 1 && (
             <SelectField label="Área" {...field('area')} options={choices} empty="Todas" />
           )}

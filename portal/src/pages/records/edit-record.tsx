@@ -4,9 +4,11 @@ import { getRouteApi, Link, useLocation, useNavigate } from '@tanstack/react-rou
 import { useState } from 'react';
 import type { MandateDocument, MandateRecords } from '../../../../src/client/openapi.ts';
 import { withNewAddress } from '../../../../src/shared/wording/addresses.ts';
+import { violationText } from '../../../../src/shared/wording/violations/violations.ts';
 import { Missing } from '../../frame/missing.tsx';
 import { useChange } from '../../parts/action.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
+import { mistakeIf, refuse, shortReason } from '../../parts/checks.ts';
 import { AreaField, type Option, Violations } from '../../parts/field.tsx';
 import { Form } from '../../parts/form.tsx';
 import { FormErrors } from '../../parts/form-errors.tsx';
@@ -160,10 +162,21 @@ const Editor = ({
   const records = { [kind]: [record] } as MandateRecords;
   const [invites, setInvites] = useState(true);
   const changesAddress = withNewAddress([loaded.record], isNew ? [] : (records.people ?? [])).length > 0;
+  const pointerOf = (name: string): string => `/records/${kind}/0/${name}`;
   const send = useChange(async () => {
+    const required = Object.values(parts)
+      .flat()
+      .filter((spec) => spec.required && (isNew || spec.name !== key));
+    refuse(
+      required.flatMap(({ name }) =>
+        mistakeIf(record[name] === undefined, pointerOf(name), violationText('required')),
+      ),
+      shortReason(reason),
+    );
+
     const basedOn = { [String(record[key] ?? '')]: loaded.version };
     const { id } = await call('POST /v1/mandates/changes', {
-      body: { records, basedOn, reason, inviteAgain: changesAddress && invites },
+      body: { records, basedOn, reason, resubmits: rejected?.id, inviteAgain: changesAddress && invites },
     });
     draft.forget();
     await navigate({ to: '/empresas/alteracoes/$changeId', params: { changeId: id } });
@@ -173,7 +186,7 @@ const Editor = ({
       <RecordField
         key={spec.name}
         spec={withDefault(spec, loaded)}
-        pointer={`/records/${kind}/0/${spec.name}`}
+        pointer={pointerOf(spec.name)}
         value={values[spec.name] ?? ''}
         onChange={(value) =>
           draft.update((state) => ({ ...state, values: { ...state.values, [spec.name]: value } }))

@@ -2,9 +2,9 @@ import { TextInput } from '@mantine/core';
 import { useDebouncedValue } from '@mantine/hooks';
 import IconSearch from '@tabler/icons-react/icons/IconSearch';
 import { getRouteApi, Link } from '@tanstack/react-router';
-import { useState } from 'react';
 import { document } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
+import { useInAddress } from '../../parts/in-address.ts';
 import { ButtonLink } from '../../parts/links.tsx';
 import { Page } from '../../parts/page.tsx';
 import { QueryResult } from '../../parts/query-result.tsx';
@@ -156,7 +156,7 @@ const Keys = ({ kind }: { kind: CatalogKind }) => (
  * their personal record.
  */
 const People = () => {
-  const [text, setText] = useState('');
+  const [text, setText] = useInAddress('busca');
   const [q] = useDebouncedValue(text.trim(), 250);
   const found = useApiQuery('POST /v1/mandates/search', { body: { q }, when: q !== '' });
   return (

@@ -21,7 +21,7 @@ export const NextStep = ({ report, ...button }: { report: Report } & ButtonProps
       redirect(url);
     } else await call('POST /v1/reports/{reportId}/cancel', { path });
   });
-  const { kind, parameters, query } = report.request;
+  const { kind, query } = report.request;
   if (isRunning(report) || report.links.download)
     return (
       <>
@@ -52,7 +52,12 @@ export const NextStep = ({ report, ...button }: { report: Report } & ButtonProps
     );
   if (query || !may('reports:write')) return null;
   return (
-    <ButtonLink {...button} variant="subtle" to="/relatorios" search={{ pedir: kind, ...parameters }}>
+    <ButtonLink
+      {...button}
+      variant="subtle"
+      to="/relatorios"
+      search={{ pedir: kind, repetir: report.reportId }}
+    >
       {report.failure?.reason === 'too_large' ? 'Pedir em Excel' : 'Pedir de novo'}
     </ButtonLink>
   );

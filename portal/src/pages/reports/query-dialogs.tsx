@@ -1,11 +1,12 @@
 import { Button } from '@mantine/core';
 import { Link } from '@tanstack/react-router';
-import { useEffect, useState } from 'react';
+import { type ReactNode, useEffect, useState } from 'react';
 import type { QueryReference, Report, ReportSchedule } from '../../../../src/client/openapi.ts';
 import { quantity } from '../../../../src/shared/wording/formats.ts';
 import { instantInWords } from '../../format.ts';
 import { useAction } from '../../parts/action.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
+import { blank, refuse } from '../../parts/checks.ts';
 import { Dialog } from '../../parts/dialog.tsx';
 import { SegmentField, TextField } from '../../parts/field.tsx';
 import { FormDialog } from '../../parts/form-dialog.tsx';
@@ -18,6 +19,7 @@ import { ClosedTable } from '../lake/closed-table.tsx';
 import { QueryNotices } from '../lake/query-notices.tsx';
 import { sqlErrorWords } from '../lake/sql-errors.ts';
 import { RepeatFields, repeatFor, untilOf } from './repeat-fields.tsx';
+import { inScheduleForm } from './report-form.ts';
 
 type Props = { name: string; query: QueryReference; close: () => void };
 
@@ -27,7 +29,7 @@ const formats = [
 ];
 
 /** The format and purpose of a query's report: their fields, and the request that they make. */
-const useQueryReport = ({ name, query }: Props, pointer: string) => {
+const useQueryReport = ({ name, query }: Props) => {
   const [format, setFormat] = useState('xlsx');
   const [purpose, setPurpose] = useState(`Análise: ${name}`);
 
@@ -47,7 +49,7 @@ const useQueryReport = ({ name, query }: Props, pointer: string) => {
       )}
       <TextField
         label="Para que os dados são necessários"
-        pointer={`${pointer}/purpose`}
+        pointer="/purpose"
         value={purpose}
         onChange={setPurpose}
         required
@@ -66,9 +68,9 @@ const CloseButton = ({ close }: Pick<Props, 'close'>) => (
 );
 
 /** Requests the whole result of a query or a dashboard, and saves the file when it is ready. */
-export const DownloadDialog = (props: Props) => {
+export const DownloadDialog = ({ children, ...props }: Props & { children?: ReactNode }) => {
   const { call } = useDesk();
-  const { fields, report } = useQueryReport(props, '');
+  const { fields, report } = useQueryReport(props);
   const [placed, setPlaced] = useState<Report>();
   const send = useAction(async () => setPlaced(await call('POST /v1/reports', { body: report })));
 
@@ -79,6 +81,7 @@ export const DownloadDialog = (props: Props) => {
     </Dialog>
   ) : (
     <FormDialog title={title} action="Baixar tudo" send={send} close={props.close}>
+      {children}
       {fields}
     </FormDialog>
   );
@@ -130,11 +133,13 @@ const Delivery = ({ placed }: { placed: Report }) => {
 /** Schedules the result of a saved query or a dashboard. */
 export const ScheduleDialog = (props: Props) => {
   const { call } = useDesk();
-  const { fields, report } = useQueryReport(props, '/report');
+  const { fields, report } = useQueryReport(props);
   const [repeat, setRepeat] = useState(() => repeatFor('week'));
   const [email, setEmail] = useState('');
   const [schedule, setSchedule] = useState<ReportSchedule>();
   const send = useAction(async () => {
+    refuse(blank('/until', repeat.until));
+
     const notify = { email: email.trim() || undefined };
     const body = {
       every: repeat.every || 'week',
@@ -142,7 +147,7 @@ export const ScheduleDialog = (props: Props) => {
       until: untilOf(repeat),
       report: { ...report, notify },
     };
-    setSchedule(await call('POST /v1/reports/schedules', { body }));
+    setSchedule(await call('POST /v1/reports/schedules', { body }).catch(inScheduleForm));
   });
 
   const title = `Agendar ${props.name}`;

@@ -1,6 +1,8 @@
 import type { Report, ReportKind } from '../../../../src/client/openapi.ts';
 import type { Body } from '../../api/client.ts';
+import type { Violation } from '../../api/problem.ts';
 import { isoDay, plainDocument, startOfDay } from '../../format.ts';
+import { badPeriod, mistakeIf, repointing } from '../../parts/checks.ts';
 import { failureWords } from '../../words/order-state.ts';
 import { previousWords, type repeatWords } from '../../words/reports.ts';
 import { parameterName } from '../../words/words.ts';
@@ -54,6 +56,40 @@ export const reportStateOf = (kind: string, search: ReportSearch): ReportState =
   unmasked: false,
   email: '',
 });
+
+/** Returns the form of an earlier report. One that was too large for its format is asked for in Excel. */
+export const stateOfReport = ({ request, purpose, unmasked, failure }: Report): ReportState => {
+  const { kind, parameters, from, to, status = '', format, options } = request;
+  const days = { de: from && isoDay(new Date(from)), ate: to && isoDay(new Date(Date.parse(to) - 1)) };
+
+  return {
+    ...reportStateOf(kind, { ...parameters, ...days }),
+    status,
+    format: failure?.reason === 'too_large' ? 'xlsx' : format,
+    forExcel: format !== 'csv' || options.separator === ';',
+    flat: options.json === 'flat',
+    purpose,
+    unmasked,
+  };
+};
+
+/** Returns the filters of the order list that an earlier report had. The form has no fields for them. */
+export const listParametersOf = ({ request }: Report): Record<string, string> =>
+  Object.fromEntries(
+    Object.entries(request.parameters).filter(([name]) => !hasField(name) && name !== 'details'),
+  );
+
+/** Returns what is wrong with the chosen dates. */
+export const periodMistakes = ({ period, from, to }: ReportState): Violation[] =>
+  period === 'dates'
+    ? [
+        ...mistakeIf(!from && !to, '/from', 'Informe pelo menos uma das datas, ou escolha o período Tudo.'),
+        ...badPeriod(['/from', from], ['/to', to]),
+      ]
+    : [];
+
+/** A schedule has its report's fields under `/report`. Its form has them where a single report does. */
+export const inScheduleForm = repointing((pointer) => pointer.replace(/^\/report(?=\/)/, ''));
 
 /**
  * Normalises a report parameter. Punctuation is stripped from a client's CPF or CNPJ, but not from a

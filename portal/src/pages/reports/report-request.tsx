@@ -1,10 +1,11 @@
 import { Button } from '@mantine/core';
 import { useNavigate } from '@tanstack/react-router';
 import { useEffect, useRef, useState } from 'react';
-import type { ReportKind } from '../../../../src/client/openapi.ts';
+import type { Report, ReportKind } from '../../../../src/client/openapi.ts';
 import { useChange } from '../../parts/action.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { useAreas } from '../../parts/areas.ts';
+import { blank, refuse } from '../../parts/checks.ts';
 import {
   AreaField,
   fieldsOf,
@@ -18,26 +19,30 @@ import { Form } from '../../parts/form.tsx';
 import { FormErrors } from '../../parts/form-errors.tsx';
 import { useCompany } from '../../parts/names.ts';
 import { Panel } from '../../parts/page.tsx';
-import { retryWhileInProgress } from '../../parts/retry-in-progress.ts';
 import { useScratch } from '../../session/drafts.ts';
 import { useDesk } from '../../session/session.tsx';
 import { kindTitle, ownOrdersPurpose, reportFormat } from '../../words/reports.ts';
 import { archivedStatus, parameterName } from '../../words/words.ts';
 import { useIsClient } from '../companies/links.tsx';
+import { filterMistakes } from '../orders/order-query.ts';
 import type { Repeat } from './repeat-fields.tsx';
 import { RepeatFields, repeatFor, untilOf } from './repeat-fields.tsx';
 import {
   type Covered,
   coveredOptions,
   hasField,
+  inScheduleForm,
   isRepeatable,
   listFilterWords,
   listParameters,
+  listParametersOf,
+  periodMistakes,
   type ReportSearch,
   type ReportState,
   reportBody,
   reportStateOf,
   scheduleBody,
+  stateOfReport,
 } from './report-form.ts';
 
 const periods = [
@@ -60,10 +65,13 @@ const statuses = Object.entries({
 export const ReportRequest = ({
   kindName,
   parameters,
+  earlier,
   close,
 }: {
   kindName: string;
   parameters: ReportSearch;
+  /** The report that is being asked for again. */
+  earlier: Report | undefined;
   close: () => void;
 }) => {
   const { call, may, person } = useDesk();
@@ -71,24 +79,33 @@ export const ReportRequest = ({
   const navigate = useNavigate();
   const kinds = useApiQuery('GET /v1/reports/kinds');
   const kind = kinds.data?.items.find(({ name }) => name === kindName);
-  const { state, setState, keyOf, forget } = useScratch(
-    `relatorio ${kindName} ${JSON.stringify(parameters)}`,
-    () => ({ ...reportStateOf(kindName, parameters), ...(isClient && { purpose: ownOrdersPurpose }) }),
+  const { state, setState, forget } = useScratch(
+    `relatorio ${kindName} ${earlier?.reportId ?? JSON.stringify(parameters)}`,
+    () =>
+      earlier
+        ? stateOfReport(earlier)
+        : { ...reportStateOf(kindName, parameters), ...(isClient && { purpose: ownOrdersPurpose }) },
   );
   const change = (part: Partial<ReportState>): void => setState({ ...state, ...part });
   const field = fieldsOf(state, change);
   const asked = reportBody(state, kind);
-  const body = { ...asked, parameters: { ...asked.parameters, ...listParameters(parameters, person.id) } };
+  const ofList = earlier ? listParametersOf(earlier) : listParameters(parameters, person.id);
+  const body = { ...asked, parameters: { ...asked.parameters, ...ofList } };
   const [repeat, setRepeat] = useState(() => repeatFor(''));
   const [covered, setCovered] = useState<Covered>('previous');
   const mayRepeat = isRepeatable(kind, body);
   const every = mayRepeat && repeat.every;
   const send = useChange(async () => {
-    if (every)
+    if (every) {
+      refuse(blank('/until', repeat.until));
       await call('POST /v1/reports/schedules', {
         body: { every, hour: repeat.hour, until: untilOf(repeat), ...scheduleBody(every, covered, body) },
-      });
-    else await retryWhileInProgress(() => call('POST /v1/reports', { body, idempotencyKey: keyOf(body) }));
+      }).catch(inScheduleForm);
+    } else {
+      refuse(periodMistakes(state), filterMistakes({ minimo: parameters.minimo, maximo: parameters.maximo }));
+      await call('POST /v1/reports', { body });
+    }
+
     forget();
     await navigate({ to: '/relatorios', search: {} });
   });
@@ -98,7 +115,8 @@ export const ReportRequest = ({
       setCovered('previous');
     }
   };
-  const filters = listFilterWords(parameters);
+  const hasEarlierFilters = earlier && Object.keys(ofList ?? {}).length > 0;
+  const filters = hasEarlierFilters ? ['os do pedido anterior'] : listFilterWords(parameters);
   const form = useRef<HTMLFormElement>(null);
   // Focus the first field when the panel opens.
   useEffect(() => {
@@ -117,7 +135,7 @@ export const ReportRequest = ({
                 {every ? 'Agendar relatório' : 'Pedir relatório'}
               </Button>
               <p className="faint">
-                {parameters.source
+                {ofList?.source
                   ? 'As ordens da lista, em todas as suas páginas.'
                   : 'Com as ordens de hoje e as arquivadas.'}
               </p>

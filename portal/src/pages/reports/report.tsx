@@ -1,6 +1,7 @@
 import { getRouteApi, Link } from '@tanstack/react-router';
 import { useEffect } from 'react';
 import type { Report } from '../../../../src/client/openapi.ts';
+import { withMaskedCpfs } from '../../../../src/shared/wording/documents.ts';
 import { quantity } from '../../../../src/shared/wording/formats.ts';
 import { count, instantInWords, size } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
@@ -89,7 +90,7 @@ const Standing = ({ report }: { report: Report }) => {
             ['Guardado até', report.expiresAt && instantInWords(report.expiresAt)],
             ['Baixado', quantity(report.downloads, 'vez', 'vezes')],
             ['Dados pessoais', report.unmasked ? 'sem máscara' : 'com máscara'],
-            ['Filtros', [...values].join('; ') || null],
+            ['Filtros', withMaskedCpfs([...values].join('; ')) || null],
             ['Datas', [...zones].join('; ') || null],
             [
               'Erro',

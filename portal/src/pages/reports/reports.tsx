@@ -6,6 +6,7 @@ import { useApiQuery } from '../../parts/api-query.ts';
 import { ButtonLink } from '../../parts/links.tsx';
 import { useAreaNames } from '../../parts/names.ts';
 import { Page } from '../../parts/page.tsx';
+import { ProblemNotice } from '../../parts/problem-notice.tsx';
 import { QueryResult } from '../../parts/query-result.tsx';
 import { Section } from '../../parts/section.tsx';
 import { StateWord } from '../../parts/state.tsx';
@@ -32,7 +33,11 @@ export const ReportsPage = () => {
   const { may } = useDesk();
   const search = route.useSearch();
   const navigate = route.useNavigate();
-  const { pedir, pagina, ...parameters } = search;
+  const { pedir, pagina, repetir, ...parameters } = search;
+  const earlier = useApiQuery('GET /v1/reports/{reportId}', {
+    path: { reportId: repetir ?? '' },
+    when: repetir !== undefined,
+  });
   const reports = useApiQuery('GET /v1/reports', {
     query: { limit: 10, cursor: pagina },
     keep: true,
@@ -45,16 +50,19 @@ export const ReportsPage = () => {
       actions={may('reports:write') && <ReportMenu />}
       panel={
         pedir &&
-        may('reports:write') && (
+        may('reports:write') &&
+        (!repetir || earlier.data) && (
           <ReportRequest
-            key={`${pedir} ${JSON.stringify(parameters)}`}
+            key={`${pedir} ${repetir} ${JSON.stringify(parameters)}`}
             kindName={pedir}
             parameters={parameters}
+            earlier={earlier.data}
             close={() => void navigate({ search: {} })}
           />
         )
       }
     >
+      {earlier.error && <ProblemNotice problem={earlier.error} retry={earlier.refetch} />}
       <Section title="Seus relatórios">
         <QueryResult to={reports} waiting="Carregando relatórios">
           {({ items }) => <ReportTable reports={items} />}

@@ -9,8 +9,9 @@ import { ProblemNotice } from '../../parts/problem-notice.tsx';
 import { Section } from '../../parts/section.tsx';
 import { StateWord } from '../../parts/state.tsx';
 import { Table } from '../../parts/table.tsx';
+import { TechnicalMessage } from '../../parts/technical-message.tsx';
 import { useDesk } from '../../session/session.tsx';
-import { previousWords, repeatWords, reportTitle } from '../../words/reports.ts';
+import { previousWords, repeatWords, reportFormat, reportTitle } from '../../words/reports.ts';
 
 const lastDay = ({ until }: ReportSchedule): string => day(new Date(Date.parse(until) - 1).toISOString());
 
@@ -53,7 +54,7 @@ export const Schedules = () => {
                 <ScheduleName schedule={schedule} />
                 <small>
                   {repeatWords[schedule.every]}, até {lastDay(schedule)}
-                  {coveredWords(schedule)}
+                  {coveredWords(schedule)} · {reportFormat[schedule.format as keyof typeof reportFormat]}
                   {schedule.email && ` · avisa ${schedule.email}`}
                 </small>
               </>
@@ -63,9 +64,10 @@ export const Schedules = () => {
             name: 'Próximo',
             of: ({ failure, next }) =>
               failure ? (
-                <StateWord tone="bad" detail={failure}>
-                  O último não saiu
-                </StateWord>
+                <>
+                  <StateWord tone="bad">O último não saiu</StateWord>
+                  <TechnicalMessage text={failure} />
+                </>
               ) : (
                 instantInWords(next)
               ),
@@ -85,12 +87,19 @@ export const Schedules = () => {
   );
 };
 
-const ScheduleName = ({ schedule: { kind, queryId, dashboardId, areaId } }: { schedule: ReportSchedule }) => {
+const ScheduleName = ({
+  schedule: { kind, queryId, dashboardId, areaId, contractId },
+}: {
+  schedule: ReportSchedule;
+}) => {
   const areaName = useAreaNames();
   const id = queryId ?? dashboardId;
   const saved = useApiQuery(queryId ? 'GET /v1/queries' : 'GET /v1/dashboards', { when: id !== undefined });
   if (id === undefined)
-    return reportTitle({ request: { kind, parameters: areaId ? { areaId } : {} } }, areaName);
+    return reportTitle(
+      { request: { kind, parameters: { ...(areaId && { areaId }), ...(contractId && { contractId }) } } },
+      areaName,
+    );
 
   const name = saved.data?.items.find((each) => each.id === id)?.name;
   if (name === undefined) return saved.data ? 'Foi excluído, ou deixou de ser compartilhado' : '…';

@@ -1,6 +1,7 @@
 import { Link } from '@tanstack/react-router';
 import type { ReactNode } from 'react';
 import type { MandateChangeSummary, OrderSummary } from '../../../../src/client/openapi.ts';
+import { reasonWords } from '../../../../src/shared/wording/erased-seat.ts';
 import { money } from '../../../../src/shared/wording/formats.ts';
 import { and } from '../../../../src/shared/wording/mandates.ts';
 import type { Query } from '../../api/client.ts';
@@ -145,7 +146,7 @@ const useChanges = (): TaskList[] => {
     (change): Task => ({
       key: change.id,
       link: changeLink(change),
-      about: joined(change.note, change.decidedBy?.name ?? change.decidedBy?.id),
+      about: joined(reasonWords(change.note ?? ''), change.decidedBy?.name ?? change.decidedBy?.id),
       state: { tone: 'bad', word: `recusada ${instantAfterVerb(change.decidedAt ?? change.proposedAt)}` },
     }),
   );

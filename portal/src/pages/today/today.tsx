@@ -1,6 +1,7 @@
 import { EmptyState } from '@mantine/core';
 import IconCircleCheck from '@tabler/icons-react/icons/IconCircleCheck';
 import { getRouteApi, Link } from '@tanstack/react-router';
+import type { ReactNode } from 'react';
 import { money } from '../../../../src/shared/wording/formats.ts';
 import { count } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
@@ -11,8 +12,10 @@ import { StateWord } from '../../parts/state.tsx';
 import { unbroken } from '../../parts/unbroken.tsx';
 import { Waiting } from '../../parts/waiting.tsx';
 import { useUnsent } from '../../session/drafts.ts';
+import { useDesk } from '../../session/session.tsx';
 import { FirstOrder } from '../records/first-order.tsx';
 import { FirstSteps, useSetup } from '../records/first-steps.tsx';
+import { useErasureTasks } from './erasures.tsx';
 import { type Task, type TaskList, withoutRepeats } from './task-list.ts';
 import { useTaskLists } from './tasks.tsx';
 import { useSavedDrafts, useTeamWork } from './team.tsx';
@@ -25,12 +28,75 @@ const route = getRouteApi('/hoje');
 const maxShown = 5;
 
 /** The first screen: what needs this user today. */
-export const TodayPage = () => {
-  const { lista } = route.useSearch();
+export const TodayPage = () => (useDesk().may('orders:read') ? <DeskToday /> : <OfficerToday />);
+
+const DeskToday = () => {
   const setup = useSetup();
   const hasNoOrders = useApiQuery('GET /v1/orders', { query: { limit: 1 } }).data?.items.length === 0;
-  const lists = withoutRepeats([useSavedDrafts(), ...useTaskLists(), useTeamWork()]);
+  const lists = withoutRepeats([useSavedDrafts(), ...useTaskLists(), useErasureTasks(), useTeamWork()]);
   const unsent = useUnsent();
+
+  const empty = (
+    <NothingWaits about="Revisões, aprovações, ordens paradas e poderes a vencer aparecem aqui." to="/ordens">
+      Ver a lista de ordens
+    </NothingWaits>
+  );
+  return (
+    <TaskPage lists={lists} empty={!hasNoOrders && unsent.drafts.length === 0 && empty}>
+      {(isLoading) => (
+        <>
+          {setup ? <FirstSteps setup={setup} /> : hasNoOrders && !isLoading && <FirstOrder />}
+          {unsent.drafts.length > 0 && <Unsent {...unsent} />}
+        </>
+      )}
+    </TaskPage>
+  );
+};
+
+/** The first screen of somebody who has only the privacy scopes. */
+const OfficerToday = () => (
+  <TaskPage
+    lists={[useErasureTasks()]}
+    empty={
+      <NothingWaits about="As eliminações que precisam ser repetidas aparecem aqui." to="/eliminacoes">
+        Ver as eliminações
+      </NothingWaits>
+    }
+  />
+);
+
+const NothingWaits = ({
+  about,
+  to,
+  children,
+}: {
+  about: string;
+  to: '/ordens' | '/eliminacoes';
+  children: ReactNode;
+}) => (
+  <EmptyState
+    icon={<IconCircleCheck size={24} stroke={1.5} />}
+    title="Nada espera por você"
+    description={about}
+  >
+    <EmptyState.Actions>
+      <ButtonLink to={to} variant="default" size="xs">
+        {children}
+      </ButtonLink>
+    </EmptyState.Actions>
+  </EmptyState>
+);
+
+type PageProps = {
+  lists: readonly TaskList[];
+  /** What stands in for the lists if all are empty. */
+  empty: ReactNode;
+  /** What comes before the lists. */
+  children?: (isLoading: boolean) => ReactNode;
+};
+
+const TaskPage = ({ lists, empty, children }: PageProps) => {
+  const { lista } = route.useSearch();
   const queries = lists.flatMap((list) => list.queries);
   const isLoading = queries.some((query) => query.isLoading);
   const failed = queries.find(({ error }) => error);
@@ -55,24 +121,11 @@ export const TodayPage = () => {
     <Page title="Hoje">
       {failed?.error && <ProblemNotice problem={failed.error} retry={failed.refetch} />}
       <Waiting for="Carregando o que precisa de você" while={isLoading} />
-      {setup ? <FirstSteps setup={setup} /> : hasNoOrders && !isLoading && <FirstOrder />}
-      {unsent.drafts.length > 0 && <Unsent {...unsent} />}
+      {children?.(isLoading)}
       {shown.map((list) => (
         <Tasks key={list.name} {...list} isWhole={list.tasks.length <= maxShown + 1} />
       ))}
-      {!isLoading && !failed && !hasNoOrders && shown.length + unsent.drafts.length === 0 && (
-        <EmptyState
-          icon={<IconCircleCheck size={24} stroke={1.5} />}
-          title="Nada espera por você"
-          description="Revisões, aprovações, ordens paradas e poderes a vencer aparecem aqui."
-        >
-          <EmptyState.Actions>
-            <ButtonLink to="/ordens" variant="default" size="xs">
-              Ver a lista de ordens
-            </ButtonLink>
-          </EmptyState.Actions>
-        </EmptyState>
-      )}
+      {!isLoading && !failed && shown.length === 0 && empty}
     </Page>
   );
 };

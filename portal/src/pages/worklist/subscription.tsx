@@ -8,13 +8,12 @@ import { Dialog } from '../../parts/dialog.tsx';
 import { SegmentField, TextField } from '../../parts/field.tsx';
 import { Form } from '../../parts/form.tsx';
 import { Notice } from '../../parts/notice.tsx';
-import { ProblemNotice } from '../../parts/problem-notice.tsx';
 import { useDesk } from '../../session/session.tsx';
 
 const periods = [30, 60, 90] as const;
 
 const SubscriptionDialog = ({
-  state: { sendsMail, subscription },
+  state: { sendsMail, subscription, version },
   shownDays,
   onClose,
 }: {
@@ -25,12 +24,19 @@ const SubscriptionDialog = ({
   const { call } = useDesk();
   const [email, setEmail] = useState(subscription?.email ?? '');
   const [days, setDays] = useState(String(subscription?.days ?? shownDays));
+  const [basedOn, setBasedOn] = useState(version);
   const change = useChange(async (isWanted: boolean) => {
-    const body = { email: email.trim(), days: periods.find((one) => String(one) === days) };
+    const body = { basedOn, email: email.trim(), days: periods.find((one) => String(one) === days) };
     if (isWanted) await call('PUT /v1/mandates/worklist/subscription', { body });
     else await call('DELETE /v1/mandates/worklist/subscription');
     onClose();
   });
+  if (change.problem?.reason === 'outdated_version' && basedOn !== version) {
+    setBasedOn(version);
+    setEmail(subscription?.email ?? '');
+    setDays(String(subscription?.days ?? shownDays));
+  }
+
   const actions = (
     <>
       <Button variant="default" onClick={onClose}>
@@ -53,8 +59,8 @@ const SubscriptionDialog = ({
         totais e um link. No e-mail da sua conta, lista também as empresas.
       </p>
       {!sendsMail && <Notice tone="warn" title="Esta instalação não envia e-mails" />}
-      <Form id="resumo-semanal" send={() => change.run(true)}>
-        <TextField label="E-mail" type="email" required value={email} onChange={setEmail} />
+      <Form id="resumo-semanal" send={() => change.run(true)} problem={change.problem} className="stack">
+        <TextField label="E-mail" pointer="/email" type="email" required value={email} onChange={setEmail} />
       </Form>
       <SegmentField
         label="Vencimentos dos próximos"
@@ -62,11 +68,6 @@ const SubscriptionDialog = ({
         onChange={setDays}
         options={periods.map((one) => ({ value: String(one), name: `${one} dias` }))}
       />
-      {change.problem?.type === 'validation-failed' ? (
-        <Notice tone="bad" title="Informe um e-mail válido" />
-      ) : (
-        change.problem && <ProblemNotice problem={change.problem} />
-      )}
     </Dialog>
   );
 };

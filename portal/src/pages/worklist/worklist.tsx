@@ -1,11 +1,11 @@
 import { Button } from '@mantine/core';
 import { getRouteApi, Link } from '@tanstack/react-router';
-import { useState } from 'react';
 import type { WorkItem, WorkList } from '../../../../src/client/openapi.ts';
 import { quantity } from '../../../../src/shared/wording/formats.ts';
 import { count, date, document } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { SegmentField, SelectField } from '../../parts/field.tsx';
+import { useCursors } from '../../parts/in-address.ts';
 import { Notice } from '../../parts/notice.tsx';
 import { Page } from '../../parts/page.tsx';
 import { ProblemNotice } from '../../parts/problem-notice.tsx';
@@ -144,8 +144,7 @@ export const WorkListPage = () => {
   const navigate = route.useNavigate();
   const { value, list, name, empty } = lists.find((one) => one.value === lista) ?? lists[0];
   const days = periods.find((one) => one === dias) ?? '30';
-  const [paged, setPaged] = useState({ of: '', cursors: [] as string[] });
-  const cursors = paged.of === list + days ? paged.cursors : [];
+  const [cursors, setCursors] = useCursors();
   const found = useApiQuery('GET /v1/mandates/worklist', {
     query: { list, days, cursor: cursors.at(-1) },
     again: (answer) => (answer?.notAnalysed ? 10_000 : false),
@@ -203,11 +202,7 @@ export const WorkListPage = () => {
               empty={notAnalysed + unconfirmed > 0 ? 'Nada encontrado até agora.' : empty}
               columns={columnsOf(list === 'waiting', data.day)}
             />
-            <Pager
-              cursors={cursors}
-              next={data.next}
-              onChange={(chosen) => setPaged({ of: list + days, cursors: chosen })}
-            />
+            <Pager cursors={cursors} next={data.next} onChange={setCursors} />
           </>
         )}
       </QueryResult>

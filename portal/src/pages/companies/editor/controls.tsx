@@ -13,6 +13,7 @@ import {
 import type { PaperText } from '../../../parts/paper/text.ts';
 import { StateWord } from '../../../parts/state.tsx';
 import classes from '../companies.module.css';
+import type { IsDoubted } from './in-paper.ts';
 import {
   bundleSeparator,
   type Choices,
@@ -36,7 +37,7 @@ export type Editing = {
   /** The texts of the documents that have been shown. */
   readonly texts: readonly PaperText[];
   /** The values of a rejected proposal that its paper lacks. */
-  readonly doubted?: readonly string[] | undefined;
+  readonly doubted?: IsDoubted | undefined;
 };
 
 export const EditingContext = createContext<Editing | null>(null);

@@ -53,15 +53,17 @@ export const copiedValuesOf = (entry: Item | null): Copied[] =>
     );
   });
 
+/** Whether a row has a value of a rejected proposal, which is checked even if it is not edited. */
+export type IsDoubted = (label: string, row: Row) => boolean;
+
 /**
  * Whether the user entered a value that none of the opened papers contains.
- * @param doubted the labels of a rejected proposal's values that are checked even if they are not edited
  */
 export const isMissingFrom = (
   papers: readonly PaperText[],
   { name, control }: Field,
   row: Row,
-  doubted: readonly string[] = [],
+  doubted?: IsDoubted,
 ): boolean => {
   const typed = textIn(row.values, name).trim();
   if (papers.length === 0 || typed === '') return false;
@@ -69,6 +71,6 @@ export const isMissingFrom = (
   const copied = control === 'money' ? copiedAmount(centsOf(typed)) : copiedText(name, typed);
   if (!copied) return false;
 
-  const isEntered = !row.stored || row.edited.includes(name) || doubted.includes(copied.label);
+  const isEntered = !row.stored || row.edited.includes(name) || (doubted?.(copied.label, row) ?? false);
   return isEntered && !papers.some(copied.isIn);
 };

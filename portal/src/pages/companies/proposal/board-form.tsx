@@ -9,7 +9,6 @@ import { isCompoundOf, officeName } from '../../../../../src/shared/wording/role
 import type { Violation } from '../../../api/problem.ts';
 import { fieldsOf, SelectField, TextField } from '../../../parts/field.tsx';
 import { Section } from '../../../parts/section.tsx';
-import type { Saved } from '../../../session/saved-drafts.tsx';
 import classes from '../companies.module.css';
 import { Clauses } from '../editor/clauses.tsx';
 import { addInstrument, formOf, recordPointer, withInstrument } from '../editor/company-form.ts';
@@ -35,7 +34,7 @@ import {
 } from './board.ts';
 import { withDocument, withHeader } from './from-paper.ts';
 import { ProposalPage } from './proposal-page.tsx';
-import { useProposal } from './use-proposal.ts';
+import { type Opening, useProposal } from './use-proposal.ts';
 
 const titles = { ata: 'Ata de eleição', alteracao: 'Alteração contratual' };
 const outcomes = { stays: 'Fica como está', reelected: 'Tem novo mandato', leaves: 'Sai do cargo' };
@@ -253,7 +252,7 @@ const EndedRules = ({
 type Props = {
   view: CompanyMandate;
   kind: Board['kind'];
-  saved: Saved;
+  saved: Opening;
 };
 
 /** The short form of an *ata de eleição* or an *alteração contratual*: who enters, who stays and who leaves. */

@@ -9,7 +9,6 @@ import { isCompoundOf } from '../../../../../src/shared/wording/roles.ts';
 import { isoDay, startOfDay } from '../../../format.ts';
 import { SelectField, SwitchField, TextField } from '../../../parts/field.tsx';
 import { Notice } from '../../../parts/notice.tsx';
-import type { Saved } from '../../../session/saved-drafts.tsx';
 import { useClauseNames } from '../clause-names.ts';
 import classes from '../companies.module.css';
 import { choicesOf, freeInstrumentId, recordPointer } from '../editor/company-form.ts';
@@ -28,7 +27,6 @@ import {
 } from '../editor/revocation.ts';
 import { MoreFields, RowFields } from '../editor/row-box.tsx';
 import { itemOf, prefilledRow, type Row, withValue } from '../editor/rows.ts';
-import { type Rejected, RejectionNotice } from '../rejected.tsx';
 import { approvalWords, postWords } from '../words/entries.ts';
 import { namesWith } from '../words/phrases.ts';
 import { ruleWords } from '../words/rules.ts';
@@ -36,8 +34,7 @@ import { withBlanksFilled } from './from-paper.ts';
 import { AddedRules } from './grant-page.tsx';
 import type { Takers } from './offers.tsx';
 import { ProposalPage } from './proposal-page.tsx';
-import { revocationIn } from './rejected-revocation.ts';
-import { useProposal } from './use-proposal.ts';
+import { type Opening, useProposal } from './use-proposal.ts';
 
 /** The short forms that end powers: a revocation, and the replacement of one representative. */
 
@@ -85,25 +82,16 @@ type Props = {
   view: CompanyMandate;
   list: Target['list'];
   index: number;
-  saved: Saved;
-  rejected?: Rejected | undefined;
+  saved: Opening;
 };
 
-const initialRevocation = (rejected: Rejected | undefined) => {
-  const at = (rejected && revocationIn(rejected)?.at) ?? `${new Date().toISOString().slice(0, 19)}.000Z`;
-  const file = rejected?.document;
-  const proof = file ? `sha256:${file.sha256}` : '';
-
-  return {
-    form: { at, only: '' },
-    reason: rejected?.reason ?? 'Revogação de poderes.',
-    proof,
-    files: file ? { [proof]: file.name } : {},
-  };
-};
+const initialRevocation = () => ({
+  form: { at: `${new Date().toISOString().slice(0, 19)}.000Z`, only: '' },
+  reason: 'Revogação de poderes.',
+});
 
 /** Revokes an instrument, or all of a person's powers in the company unless the user picks one paper. */
-export const RevocationPage = ({ view, list, index, saved, rejected }: Props) => {
+export const RevocationPage = ({ view, list, index, saved }: Props) => {
   const { people = [], instruments = [] } = view.record;
   const isPerson = list === 'people';
   const subject = isPerson
@@ -113,7 +101,7 @@ export const RevocationPage = ({ view, list, index, saved, rejected }: Props) =>
     saved,
     view,
     title: `Revogar ${subject}`,
-    initial: () => initialRevocation(rejected),
+    initial: initialRevocation,
   });
   const { at, only } = proposal.form;
 
@@ -139,8 +127,6 @@ export const RevocationPage = ({ view, list, index, saved, rejected }: Props) =>
       choices={choicesOf(view.record, useOffered(proposal.documents))}
       labels={{}}
       takers={takers}
-      resubmits={rejected?.id}
-      lead={rejected && <RejectionNotice change={rejected} />}
       effects={<Ended view={view} target={target} record={record} />}
     >
       <div className={`stack ${classes.entryForm}`}>
@@ -189,7 +175,7 @@ const replacementOf = (view: CompanyMandate, index: number) => {
   };
 };
 
-export const ReplacementPage = ({ view, index, saved }: Omit<Props, 'list' | 'rejected'>) => {
+export const ReplacementPage = ({ view, index, saved }: Omit<Props, 'list'>) => {
   const { people = [], instruments = [] } = view.record;
   const predecessor = `${people[index]?.name} (${people[index]?.role})`;
   const initial = () => ({ form: replacementOf(view, index), reason: 'Substituição de representante.' });

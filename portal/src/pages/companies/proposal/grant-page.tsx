@@ -4,7 +4,6 @@ import { plainDocument } from '../../../format.ts';
 import { AddButton } from '../../../parts/buttons.tsx';
 import { nextId } from '../../../parts/next-id.ts';
 import { Notice } from '../../../parts/notice.tsx';
-import type { Saved } from '../../../session/saved-drafts.tsx';
 import { useClauseNames } from '../clause-names.ts';
 import classes from '../companies.module.css';
 import { choicesOf, recordPointer } from '../editor/company-form.ts';
@@ -29,7 +28,7 @@ import { ruleWords } from '../words/rules.ts';
 import { quotationOf, withBlanksFilled } from './from-paper.ts';
 import type { Takers } from './offers.tsx';
 import { ProposalPage } from './proposal-page.tsx';
-import { useProposal } from './use-proposal.ts';
+import { type Opening, useProposal } from './use-proposal.ts';
 
 type Form = GrantForm & { readonly quotation?: string };
 
@@ -101,7 +100,7 @@ const takersOf = (form: Form, set: (part: Partial<Form>) => void): Takers => {
   };
 };
 
-type Props = { view: CompanyMandate; previous?: MandateInstrument | undefined; saved: Saved };
+type Props = { view: CompanyMandate; previous?: MandateInstrument | undefined; saved: Opening };
 
 /** Proposes a new power of attorney, or the renewal of `previous`. */
 export const GrantPage = ({ view, previous, saved }: Props) => {

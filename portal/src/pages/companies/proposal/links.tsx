@@ -11,9 +11,9 @@ import { entryKey, lineKey } from './entry-key.ts';
 
 /** Whether the user may propose changes from the company page, which must show today. */
 export const useMayEdit = (): boolean => {
-  const { dia } = useSearch({ strict: false });
+  const { dia, versao } = useSearch({ strict: false });
   const isClient = useIsClient();
-  return useDesk().may('mandates:write') && !isClient && dia === undefined;
+  return useDesk().may('mandates:write') && !isClient && dia === undefined && versao === undefined;
 };
 
 const labels = { renovacao: 'Renovar', revogacao: 'Revogar' };

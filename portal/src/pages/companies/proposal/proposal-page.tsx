@@ -1,12 +1,12 @@
 import { Button } from '@mantine/core';
 import { useNavigate } from '@tanstack/react-router';
 import { type ReactNode, useMemo, useState } from 'react';
-import type { MandateCompany } from '../../../../../src/client/openapi.ts';
+import type { MandateCompany, ProposalForm } from '../../../../../src/client/openapi.ts';
 import { withNewAddress } from '../../../../../src/shared/wording/addresses.ts';
-import { violationText } from '../../../../../src/shared/wording/violations/violations.ts';
 import type { Violation } from '../../../api/problem.ts';
 import { document } from '../../../format.ts';
 import { useChange } from '../../../parts/action.ts';
+import { shortReason } from '../../../parts/checks.ts';
 import { AreaField, Violations } from '../../../parts/field.tsx';
 import { Form } from '../../../parts/form.tsx';
 import { FormErrors } from '../../../parts/form-errors.tsx';
@@ -15,11 +15,14 @@ import { Notice } from '../../../parts/notice.tsx';
 import { Page } from '../../../parts/page.tsx';
 import { Section } from '../../../parts/section.tsx';
 import { useDesk } from '../../../session/session.tsx';
+import { absentValues } from '../change-papers.ts';
 import { shownViolations } from '../editor/company-form.ts';
 import { DocumentField, EditingContext } from '../editor/controls.tsx';
 import { DraftImpact, type DraftOptions } from '../editor/draft-signing.tsx';
-import type { Choices } from '../editor/rows.ts';
+import type { IsDoubted } from '../editor/in-paper.ts';
+import { type Choices, isSame } from '../editor/rows.ts';
 import { CompanyLink, companiesLink } from '../links.tsx';
+import { RejectionNotice } from '../rejected.tsx';
 import { PaperOffers, PaperSentences, type Takers } from './offers.tsx';
 import { stillRejected } from './open-violations.ts';
 import { PaperPanel } from './paper-panel.tsx';
@@ -32,9 +35,6 @@ type Props<State> = {
   /** The version that the form started from. Default: the one that the page has loaded. */
   version?: number;
   isCorrection?: boolean;
-  resubmits?: string | undefined;
-  /** The values of the rejected proposal that its paper lacks. */
-  doubted?: readonly string[] | undefined;
   /** Names for the entries that have no number on screen, by their path in the record, such as `people/4`. */
   labels?: Readonly<Record<string, string>>;
   /** The fields that must be filled before the record is sent. */
@@ -70,10 +70,30 @@ const withoutFiles = (record: MandateCompany, references: readonly unknown[]): M
     return references.includes(value) ? undefined : value;
   });
 
-const minReason = 5;
+/** A larger state would crowd the record out of the request. Such a proposal reopens in the editor. */
+const maxStateLength = 200_000;
+
+const formOf = <State,>({ origin, draft }: Proposal<State>): ProposalForm | undefined => {
+  if (!origin) return undefined;
+
+  const { keepsState, ...form } = origin;
+  return keepsState && JSON.stringify(draft.state).length <= maxStateLength
+    ? { ...form, content: draft.state }
+    : form;
+};
+
+/** Returns a test of whether a rejected proposal entered a value that its paper lacks. Approved entries have none. */
+const doubtedIn = <State,>({ rejected, paper, view }: Proposal<State>): IsDoubted | undefined => {
+  if (!rejected) return undefined;
+
+  const absent = absentValues(rejected, paper, view);
+  const { instruments = [], people = [], rules = [], approvals = [] } = view?.record ?? {};
+  const approved = [...instruments, ...people, ...rules, ...approvals];
+  return (label, { stored }) => absent.includes(label) && !approved.some((entry) => isSame(entry, stored));
+};
 
 const useSending = <State,>(
-  { proposal, record, unanswered = [], resubmits }: Props<State>,
+  { proposal, record, unanswered = [] }: Props<State>,
   options: DraftOptions & { inviteAgain: boolean },
 ) => {
   const { call } = useDesk();
@@ -82,17 +102,22 @@ const useSending = <State,>(
   const { reason, proof } = draft.state;
 
   const supporting = proof || addedFile(view?.record, record);
-  const body = { records: { companies: [record] }, ...options, resubmits, reason, document: supporting };
+  const body = {
+    records: { companies: [record] },
+    ...options,
+    resubmits: proposal.rejected?.id,
+    reason,
+    document: supporting,
+  };
   const send = useChange(async () => {
     await uploads.finish(body);
-    const { id } = await call('POST /v1/mandates/changes', { body });
+    const { id } = await call('POST /v1/mandates/changes', { body: { ...body, form: formOf(proposal) } });
 
     await draft.forget();
     await navigate({ to: '/empresas/alteracoes/$changeId', params: { changeId: id } });
   });
 
-  const shortReason = { pointer: '/reason', text: violationText('too_short', { min: minReason }) };
-  const open = reason.trim().length < minReason ? [...unanswered, shortReason] : unanswered;
+  const open = [...unanswered, ...shortReason(reason)];
   const [attempt, setAttempt] = useState<{ body: object; missing: readonly Violation[] }>();
   const submit = (): void => {
     setAttempt({ body, missing: open });
@@ -133,6 +158,19 @@ const DraftNotices = <State,>({
         </div>
       </Notice>
     )}
+    {draft.isOutdated && (
+      <Notice tone="warn" title="Este rascunho foi alterado ou enviado em outra janela">
+        <p>O que você mudou aqui ainda não foi salvo. Escolha qual versão fica.</p>
+        <div className="actions">
+          <Button variant="default" size="xs" onClick={() => void draft.settle('other')}>
+            Usar a da outra janela
+          </Button>
+          <Button variant="default" size="xs" onClick={() => void draft.settle('own')}>
+            Manter esta
+          </Button>
+        </div>
+      </Notice>
+    )}
     {draft.isUnsaved && (
       <Notice tone="warn" title="O rascunho não foi salvo: por ora, ele só existe nesta aba" />
     )}
@@ -168,7 +206,7 @@ export const ProposalPage = <State,>(props: Props<State>) => {
   const isPreviewed = !onNext && !uploads.isBusy && !props.unanswered?.length;
 
   return (
-    <EditingContext value={{ choices, upload: attach, show, texts, doubted: props.doubted }}>
+    <EditingContext value={{ choices, upload: attach, show, texts, doubted: doubtedIn(proposal) }}>
       <Violations value={violations}>
         <Form send={onNext ?? submit} className="panel-form">
           <Page
@@ -190,6 +228,7 @@ export const ProposalPage = <State,>(props: Props<State>) => {
             ) : (
               <FormErrors problem={problem} violations={violations} attempt={attempt} />
             )}
+            {proposal.rejected && <RejectionNotice change={proposal.rejected} />}
             {props.lead}
             <PaperOffers paper={paper} record={record} takers={takers} />
             <PaperSentences paper={paper} record={record} takers={takers} />

@@ -5,13 +5,14 @@ import { useApiQuery } from '../../../parts/api-query.ts';
 import { Notice } from '../../../parts/notice.tsx';
 import { Page } from '../../../parts/page.tsx';
 import { QueryResult } from '../../../parts/query-result.tsx';
-import { type Saved, WithSavedDraft } from '../../../session/saved-drafts.tsx';
+import { WithSavedDraft } from '../../../session/saved-drafts.tsx';
 import { CompanyLink, companiesLink } from '../links.tsx';
-import { type Rejected, useRejected } from '../rejected.tsx';
+import { useRejected } from '../rejected.tsx';
 import { BoardForm } from './board-form.tsx';
 import { ReplacementPage, RevocationPage } from './ending-forms.tsx';
 import { entryKey } from './entry-key.ts';
 import { GrantPage } from './grant-page.tsx';
+import type { Opening } from './use-proposal.ts';
 
 const route = getRouteApi('/empresas/$cnpj/lancar');
 
@@ -21,8 +22,7 @@ type Search = ReturnType<typeof route.useSearch>;
 const formFor = (
   view: CompanyMandate,
   { tipo, item }: Search,
-  rejected: Rejected | undefined,
-): ((saved: Saved) => ReactNode) | undefined => {
+): ((saved: Opening) => ReactNode) | undefined => {
   const { people = [], instruments = [] } = view.record;
   const person = people.findIndex((entry, index) => entryKey(entry, index) === item);
   const instrument = instruments.findIndex(({ id }) => id === item);
@@ -33,9 +33,9 @@ const formFor = (
   if (tipo === 'renovacao' && instrument >= 0)
     return (saved) => <GrantPage {...{ view, saved }} previous={instruments[instrument]} />;
   if (tipo === 'revogacao' && instrument >= 0)
-    return (saved) => <RevocationPage {...{ view, saved, rejected }} list="instruments" index={instrument} />;
+    return (saved) => <RevocationPage {...{ view, saved }} list="instruments" index={instrument} />;
   if (tipo === 'saida' && person >= 0)
-    return (saved) => <RevocationPage {...{ view, saved, rejected }} list="people" index={person} />;
+    return (saved) => <RevocationPage {...{ view, saved }} list="people" index={person} />;
   if (tipo === 'substituicao' && person >= 0)
     return (saved) => <ReplacementPage {...{ view, saved }} index={person} />;
   return undefined;
@@ -48,14 +48,15 @@ export const ShortFormPage = () => {
   const company = useApiQuery('GET /v1/mandates/companies/{cnpj}', { path: { cnpj }, uncached: true });
   const { rejected, ...change } = useRejected();
 
-  const form = change.isReady && company.data && formFor(company.data, search, rejected);
+  const form = change.isReady && company.data && formFor(company.data, search);
   const name = (rejected ? [search.tipo, rejected.id] : [search.tipo, cnpj, search.item])
     .filter(Boolean)
     .join('-');
+  const origin = { kind: search.tipo ?? '', item: search.item, keepsState: true };
   if (form)
     return (
       <WithSavedDraft key={name} name={name}>
-        {form}
+        {(saved) => form({ ...saved, rejected, origin })}
       </WithSavedDraft>
     );
 

@@ -8,6 +8,7 @@ import { usePaper } from '../../../parts/paper/use-paper.ts';
 import { type Saved, useSavedDraft } from '../../../session/saved-drafts.tsx';
 import { useDesk } from '../../../session/session.tsx';
 import { documentAddress } from '../links.tsx';
+import type { Rejected } from '../rejected.tsx';
 
 /** What every form that proposes a change has: its draft, its reason, its files and the paper in sight. */
 
@@ -74,8 +75,16 @@ const useUploads = (cnpj: string, files: ReadonlyMap<string, File>, held: readon
   };
 };
 
+/** What a form starts from. */
+export type Opening = Saved & {
+  /** The proposal that this one corrects. */
+  readonly rejected?: Rejected | undefined;
+  /** Which form this is, so that a rejected proposal can reopen in it. With `keepsState`, its state is sent too. */
+  readonly origin?: { kind: string; item: string | undefined; keepsState: boolean } | undefined;
+};
+
 type Options<Form> = {
-  saved: Saved;
+  saved: Opening;
   view: CompanyMandate | undefined;
   title: string;
   initial: () => Pick<Draft<Form>, 'form' | 'reason'> & Partial<Draft<Form>>;
@@ -85,9 +94,12 @@ type Options<Form> = {
 
 export const useProposal = <Form>({ saved, view, title, initial, companyOf }: Options<Form>) => {
   const companyIn = (form: Form) => view?.record ?? companyOf?.(form) ?? { name: '', cnpj: '' };
+  const { rejected, origin } = saved;
+  const earlier = rejected?.correction.form;
+  const sent = origin?.keepsState && earlier?.kind === origin.kind ? earlier.content : undefined;
   const draft = useSavedDraft<Draft<Form>>(
     saved,
-    () => ({ proof: '', files: {}, ...initial() }),
+    () => (sent as Draft<Form> | undefined) ?? { proof: '', files: {}, ...initial() },
     ({ form }) => [title, companyIn(form).name].filter(Boolean).join(': '),
   );
   const { form, files } = draft.state;
@@ -132,6 +144,8 @@ export const useProposal = <Form>({ saved, view, title, initial, companyOf }: Op
   return {
     view,
     title,
+    rejected,
+    origin,
     draft,
     form,
     change,
