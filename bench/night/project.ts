@@ -23,6 +23,10 @@ export const install = async (cleanup: AsyncDisposableStack): Promise<Installati
   const server = await startEmbeddedPostgres({ home });
   cleanup.defer(server.stop);
   await cp(join(checkout, 'examples/projects/medallion/config'), join(home, 'config'), { recursive: true });
+  // As in dbt's model, duplicates are removed within a day, so that neither side reads all events.
+  await editFile(join(home, 'config/files/domains/liquidacoes.sql'), (text) =>
+    text.replace('key: id', 'key: dia, id').replace('PARTITION BY id', 'PARTITION BY dia, id'),
+  );
 
   const env = { LASTRO_HOME: home, DATABASE_URL: server.url };
   const settings = {

@@ -747,6 +747,7 @@ CREATE TABLE erased_records (
   records integer NOT NULL,
   hashes text[] NOT NULL,
   remembered_at timestamp with time zone NOT NULL DEFAULT clock_timestamp(),
+  hashed_in text,
   PRIMARY KEY (batch_id),
   CHECK (treatment = ANY (ARRAY['delete'::text, 'anonymise'::text, 'keep'::text]))
 );
@@ -1639,7 +1640,6 @@ CREATE TABLE pipeline_silver (
   built_at timestamp with time zone NOT NULL,
   layout_hash text,
   address_hash text,
-  compared_request text,
   PRIMARY KEY (pipeline)
 );
 
@@ -2014,6 +2014,7 @@ CREATE TABLE sql_models (
   may_have_drifted boolean NOT NULL DEFAULT false,
   correction text,
   baseline jsonb,
+  zone text NOT NULL DEFAULT 'UTC'::text,
   PRIMARY KEY (table_name)
 );
 
@@ -2075,6 +2076,12 @@ CREATE TABLE table_retention (
   CHECK (months > 0)
 );
 CREATE TRIGGER journal AFTER INSERT OR UPDATE ON table_retention FOR EACH ROW EXECUTE FUNCTION journal_row('lake.retention');
+
+-- src/lake: The lake tables of a release that had no time zone of the installation.
+CREATE TABLE tables_before_zone (
+  table_name text NOT NULL,
+  PRIMARY KEY (table_name)
+);
 
 -- src/platform: Free text of audited actions, kept apart so that it can be erased.
 CREATE TABLE textos_auditoria (

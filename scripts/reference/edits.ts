@@ -2,8 +2,8 @@ import { consolidationEffects } from '../../src/consolidate/edit-effects.ts';
 import { sqlFileEffects } from '../../src/lake/sql-models/sql-file/edit-effects.ts';
 import { recipeColumnEffects, recipeEffects } from '../../src/load/recipe/edit-effects.ts';
 import { type AreaEffect, areaEffects } from '../../src/mandates/model/area-effects.ts';
+import { goldEffects } from '../../src/pipelines/definition/gold-effects.ts';
 import * as pipelines from '../../src/pipelines/edit-effects.ts';
-import { goldEffects } from '../../src/pipelines/gold/edit-effects.ts';
 import type { EditEffect } from '../../src/shared/edit-effect.ts';
 import { deskEditBlocks } from './desk-edits.ts';
 import { code, page, table } from './markdown.ts';
@@ -15,7 +15,7 @@ const effects: Record<EditEffect, [title: string, meaning: string]> = {
   ],
   reload: [
     'Reload',
-    'The stored data was obtained in another way. The next pass fetches a full list or a file again. For time windows and loaded events, it says what stays and how to replace it.',
+    'The stored data was obtained in another way. The next pass fetches a full list or a file again. For time windows, it fails until you reload or keep them. Loaded events stay.',
   ],
   metadata: [
     'Metadata',
@@ -78,7 +78,7 @@ export const editsPage = (): string => {
 
   return page(
     'What an edit does',
-    'An edit of a definition has one of four effects. The guide explains [removed definitions and warnings](../data/editing.md).',
+    'An edit of a definition has one of four effects. The guide explains [mistakes, removals and renames](../data/editing.md).',
     [
       table(['Effect', 'Meaning'], Object.values(effects)),
       table(['Definition', ...titles], rows),

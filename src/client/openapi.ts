@@ -2518,7 +2518,7 @@ export type ConsorcioQuota = {
 
 export type RunSummary = {
   runId: string;
-  kind: 'pipeline' | 'gold' | 'load' | 'consolidate' | 'archive' | 'transform';
+  kind: 'pipeline' | 'load' | 'consolidate' | 'archive' | 'transform';
   name: string;
   source: string;
   window?: { from: string; to: string };
@@ -2533,7 +2533,7 @@ export type RunSummary = {
 };
 
 export type DataFlow = {
-  kind: 'pipeline' | 'gold' | 'load' | 'consolidate' | 'archive' | 'transform' | 'stream';
+  kind: 'pipeline' | 'load' | 'consolidate' | 'archive' | 'transform' | 'stream';
   name: string;
   about: string | null;
   table: string;
@@ -2582,7 +2582,7 @@ export type RunPage = { items: RunSummary[]; next: string | null };
 
 export type Run = {
   runId: string;
-  kind: 'pipeline' | 'gold' | 'load' | 'consolidate' | 'archive' | 'transform';
+  kind: 'pipeline' | 'load' | 'consolidate' | 'archive' | 'transform';
   name: string;
   source: string;
   window?: { from: string; to: string };
@@ -2607,7 +2607,7 @@ export type LineageNode = {
   name: string;
   source?: 'http' | 'stream' | 'custom' | 'files' | 'load';
   flow: {
-    kind: 'pipeline' | 'gold' | 'load' | 'consolidate' | 'archive' | 'transform' | 'stream';
+    kind: 'pipeline' | 'load' | 'consolidate' | 'archive' | 'transform' | 'stream';
     name: string;
   } | null;
   reads: string[];

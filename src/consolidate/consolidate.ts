@@ -1,8 +1,10 @@
 import { mkdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { findTable, requireTransactions } from '../lake/lake.ts';
-import { retireFailures } from '../platform/jobs/latest-runs.ts';
-import { type LeasedRun, runUnderLease } from '../platform/jobs/runs.ts';
+import { ExpectedError } from '../platform/errors.ts';
+import { isInPass } from '../platform/jobs/in-pass.ts';
+import { type LeasedRun, runOrigin, runUnderLease } from '../platform/jobs/runs.ts';
+import { plainCount } from '../shared/wording/counted.ts';
 import { refreshDomains } from './domains/refresh.ts';
 import { staleDomainNotices, staleDomains } from './domains/stale.ts';
 import { declaredDetails, formerSources } from './edits.ts';
@@ -12,7 +14,7 @@ import type { Plan } from './plan.ts';
 import { openReaders, type Readers } from './reading/pool.ts';
 import type { ConsolidateDeps, Consolidated, ConsolidateRequest, HeldRequest } from './request.ts';
 import { addPlans, emptyPlan } from './rounds.ts';
-import { domainsKind, failDay, pipeline, startDay } from './runs.ts';
+import { failDay, pipeline, startDay } from './runs.ts';
 import { openBatchSession } from './shared-batches.ts';
 
 export {
@@ -22,14 +24,16 @@ export {
   storedConsolidations,
 } from './declared.ts';
 export { checkConsolidation, domainsOf } from './definitions.ts';
-export { type DomainNode, domainNode, domainTable } from './domains/graph.ts';
+export { openDelivery } from './dependencies.ts';
+export { domainDefinition, domainTable } from './domains/definition.ts';
 export type { Domain } from './domains/models.ts';
 export { currentFolder, withCurrentFolder } from './domains/stored-folder.ts';
-export { draftEmptyEvents, draftEvents, prepareDomain } from './drafts.ts';
+export { draftEmptyEvents, draftEvents } from './drafts.ts';
 export { forgetConsolidation, scheduleWriting } from './dropping.ts';
+export { changeFeedback } from './feedback/changes.ts';
 export type { Failpoint, Report } from './ingest-batch.ts';
+export { refuseRenamedEvents, renameConsolidation } from './renaming.ts';
 export type { ConsolidateDeps, Consolidated, ConsolidateRequest } from './request.ts';
-export { lackedBySuccessors } from './successors.ts';
 export { consolidationWarnings } from './warnings.ts';
 export { quarantineTable } from './writing/tables.ts';
 
@@ -60,8 +64,7 @@ export const planOnly = async (
  * the quarantine table. Each batch is one commit (rows, quarantine, index of processed objects, offsets,
  * ledger, pending feedback), so a run that is killed and restarted produces the same table.
  *
- * Only one run per table is active at a time. The SQL models are refreshed after the events, in separate
- * commits.
+ * Only one run per table is active at a time. The domains are refreshed afterwards, each in its own run.
  * @throws ExpectedError if the catalog cannot share a transaction with the database or the source cannot be
  * listed (nothing was done), if the store refuses every new file, or if a batch exceeded its memory or time limit
  * @throws LeaseHeldError if another run has the table's lease; the message names the holder
@@ -83,7 +86,7 @@ export const consolidate = async (
     const details = request.isDeclared
       ? await declaredDetails(deps.pool, { table, source: source.url, schemas })
       : { formerSources: await formerSources(deps.pool, table, source.url) };
-    return await runUnderLease(
+    const ingested = await runUnderLease(
       { ...deps, signal },
       {
         kind: pipeline,
@@ -98,6 +101,7 @@ export const consolidate = async (
       },
       (held) => runHeld(deps, { ...request, ...details, readers, signal: held.signal }, held, interval),
     );
+    return await withDomains(deps, request, ingested);
   } finally {
     await readers.close();
   }
@@ -130,12 +134,14 @@ const recorded = ({ progress, note }: LeasedRun, report: Report = {}): Report =>
   };
 };
 
+type Ingested = Omit<Consolidated, 'domains' | 'domainNotices'>;
+
 const runHeld = async (
   { report, ...others }: ConsolidateDeps,
   request: HeldRequest,
   held: LeasedRun,
   interval: string,
-): Promise<Consolidated> => {
+): Promise<Ingested> => {
   const { table, source, readers, signal } = request;
   const run = { ...held, table, source: source.url };
   const deps = { ...others, report: recorded(held, report) };
@@ -148,42 +154,52 @@ const runHeld = async (
   opened.defer(() => rm(folder, { recursive: true, force: true }));
   const session = opened.use(await openBatchSession(deps, folder));
   opened.defer(readers.close);
-  const { summary, notices, incomplete, ...counts } = await runBatches(
-    deps,
-    request,
-    { run, readers, folder, session, signal },
-    interval,
-  );
+  return {
+    runId: run.runId,
+    ...(await runBatches(deps, request, { run, readers, folder, session, signal }, interval)),
+  };
+};
 
+/** @throws ExpectedError if a domain failed, unless a worker started the run: the domain's own run reports that */
+const withDomains = async (
+  deps: ConsolidateDeps,
+  { table, signal }: ConsolidateRequest,
+  ingested: Ingested,
+): Promise<Consolidated> => {
+  const { runId, summary, notices, incomplete } = ingested;
   const domainNotices: string[] = [];
   const notice = (message: string): void => {
     domainNotices.push(message);
-    deps.report.notice?.(message);
+    deps.report?.notice?.(message);
   };
-  const {
-    built: domains,
-    waiting,
-    deferred,
-  } = await refreshDomains(
-    { ...deps, session, notice },
-    { run, rows: summary.rows, domains: deps.domains ?? [], signal },
-  );
+
+  const domains = isInPass() ? [] : (deps.domains ?? []);
+  await using session = domains.length > 0 ? await openBatchSession(deps, deps.stagingFolder) : undefined;
+  const { built, waiting, failures } = session
+    ? await refreshDomains({ ...deps, session, notice }, { table, runId, signal })
+    : { built: [], waiting: new Map<string, string>(), failures: [] };
   await deps.failpoint?.('before-feedback');
 
-  const stale = (await staleDomains(deps, table)).filter((name) => !deferred.includes(name));
-  if (domains.length > 0 && deferred.length === 0) await retireFailures(deps.pool, domainsKind, table);
+  const isByWorker = runOrigin().jobId !== undefined;
+  if (failures.length > 0 && !isByWorker) {
+    const current = `${domains.length - failures.length - waiting.size} of ${plainCount(domains.length, 'domain is', 'domains are')} up to date`;
+    throw new ExpectedError(
+      `${failures.join('; ')}. Run ${runId} committed ${plainCount(summary.rows, 'new event')} to ${table}, and ${current}`,
+      1,
+    );
+  }
 
+  const stale = isByWorker && deps.domains?.length ? [] : await staleDomains(deps, table);
   return {
-    runId: run.runId,
-    summary,
-    domains,
+    ...ingested,
+    domains: built,
     domainNotices,
     notices: [
       ...notices,
+      ...failures,
       ...waiting.values(),
       ...staleDomainNotices(stale.filter((name) => !waiting.has(name))),
     ],
-    ...counts,
     incomplete: [...incomplete, ...stale.map((domain) => `${domain} is stale`)],
   };
 };

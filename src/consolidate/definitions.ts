@@ -1,9 +1,9 @@
 import { existsSync } from 'node:fs';
-import { parseStatement, parseTableName, SqlSyntaxError } from '../lake/lake.ts';
+import { orderTransforms, parseTableName } from '../lake/lake.ts';
 import { openDuckDb } from '../platform/duckdb/session.ts';
 import { ExpectedError } from '../platform/errors.ts';
-import { messageOf } from '../shared/errors.ts';
 import type { Consolidation } from './declared.ts';
+import { domainDefinition } from './domains/definition.ts';
 import { type Domain, loadDomains } from './domains/models.ts';
 import { currentFolder } from './domains/stored-folder.ts';
 import { type EventSchemas, loadEventSchemas } from './parsing/event-schemas.ts';
@@ -43,13 +43,7 @@ export const checkConsolidation = async (consolidation: Consolidation): Promise<
   await schemasOf(consolidation);
   await using session = await openDuckDb();
 
-  for (const domain of domains.filter(({ dialect }) => dialect !== 'trino')) {
-    for (const { sql } of [domain, ...domain.tests, ...domain.alerts]) {
-      await parseStatement(session.connection, sql, { localFiles: true }).catch((error: unknown) => {
-        // The parser also rejects SQL that a domain may have, such as other table functions.
-        if (!(error instanceof SqlSyntaxError)) return;
-        throw new ExpectedError(`${consolidation.input.table}, ${domain.name}.sql: ${messageOf(error)}`);
-      });
-    }
-  }
+  const definitions = domains.map((domain) => domainDefinition(consolidation.input.table, domain));
+  const faults = (await orderTransforms(session.connection, definitions)).flatMap(({ fault }) => fault ?? []);
+  if (faults.length > 0) throw new ExpectedError(faults.join('; '));
 };

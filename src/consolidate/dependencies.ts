@@ -22,7 +22,7 @@ const openCommandDeps = async (context: CliContext, { domains: folder, schema }:
   const schemas = schema === undefined ? undefined : await loadEventSchemas(schema);
   const pool = await context.postgres();
   const { lake, close } = await openConfiguredLake({ config, pool });
-  const deliver = delivery(config, pool, domains);
+  const deliver = openDelivery(config, pool, domains);
   return {
     pool,
     lake,
@@ -41,7 +41,8 @@ const openCommandDeps = async (context: CliContext, { domains: folder, schema }:
 
 export type CommandDeps = Awaited<ReturnType<typeof openCommandDeps>>;
 
-const delivery = (
+/** Returns the function that sends the queued feedback, or undefined without Kafka. */
+export const openDelivery = (
   config: Config,
   pool: Pool,
   domains: readonly Domain[],

@@ -7,22 +7,11 @@ import { ExpectedError } from '../platform/errors.ts';
 import { openScreening } from '../platform/privacy/screening.ts';
 import type { Consolidation } from './declared.ts';
 import { schemasOf } from './definitions.ts';
-import { connectDecimalMacro } from './domains/connect-decimal.ts';
-import { checkedSources, type DomainNode } from './domains/graph.ts';
 import { defaultLimits } from './limits.ts';
 import { openReaders } from './reading/pool.ts';
 import { planRounds } from './rounds.ts';
 import { writeBatch } from './writing/batch.ts';
 import { eventColumns, quarantineColumns, quarantineTable } from './writing/tables.ts';
-
-/**
- * Does what a run does before it builds a domain.
- * @throws ModelError if the domain may not read its sources
- */
-export const prepareDomain = async (draft: Draft, node: DomainNode): Promise<void> => {
-  await checkedSources(draft, node);
-  await draft.session.connection.run(connectDecimalMacro);
-};
 
 export const draftEmptyEvents = async (
   { lake }: Draft,

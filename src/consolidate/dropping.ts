@@ -22,8 +22,11 @@ export const scheduleWriting = async (
   return !files || files.includes(`${domain}.sql`) ? schedule : undefined;
 };
 
+/** The tables of the database that say what a table has ingested. */
+export const consolidationRecords = ['consolidate_objects', 'consolidate_offsets', 'consolidate_replays'];
+
 /** Forgets what was ingested into a dropped table, so that a new table of this name reads every object again. */
 export const forgetConsolidation = async (tx: Tx, table: string): Promise<void> => {
-  for (const records of ['consolidate_objects', 'consolidate_offsets', 'consolidate_replays'])
+  for (const records of consolidationRecords)
     await tx.query(`DELETE FROM ${records} WHERE table_name = $1`, [table]);
 };

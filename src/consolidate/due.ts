@@ -7,7 +7,7 @@ import { keepFailures, reviewFailures } from '../platform/jobs/latest-runs.ts';
 import type { RunWorkDeps } from '../platform/jobs/perform.ts';
 import type { DueRun } from '../platform/jobs/work.ts';
 import { type Consolidation, scheduledConsolidations } from './declared.ts';
-import { domainsKind, pipeline as kind } from './runs.ts';
+import { pipeline as kind } from './runs.ts';
 
 export type DueDeps = RunWorkDeps & {
   readonly config: Config;
@@ -35,11 +35,6 @@ export async function* dueConsolidations(deps: DueDeps): AsyncGenerator<DueRun<C
     db,
     kind,
     scheduled.map(({ input }) => input.table),
-  );
-  await review(
-    db,
-    domainsKind,
-    scheduled.flatMap(({ input }) => (input.domains ? [input.table] : [])),
   );
 
   for (const entry of scheduled.filter(({ isDeclared }) => isDeclared)) {

@@ -184,7 +184,7 @@ const reportProblems = (
   }
   if (unread.length > 20)
     notice(`${plainCount(unread.length - 20, 'more file was', 'more files were')} deferred to the next run`);
-  if (wrapped > 0 && !domains.some(({ unwrap }) => unwrap)) {
+  if (wrapped > 0 && !domains.some(({ parsed }) => parsed?.unwrap)) {
     notice(
       `${plainCount(wrapped, 'document is a JSON string or array', 'documents are JSON strings or arrays')}, and each is stored as one row; to read the events inside them, use a domain with the line \`-- unwrap: true\` (docs/data/consolidate.md)`,
     );

@@ -15,7 +15,7 @@ import { addPlans, emptyPlan, planRounds, type Round } from './rounds.ts';
 import { finishIngestion } from './runs.ts';
 import { addBatchTask, type BatchTask, ingestTask } from './shared-batches.ts';
 import { unreadFiles } from './unread-files.ts';
-import { unusedSchemaNotices } from './warnings.ts';
+import { refuseMisnamedSchemas, unusedSchemaNotices } from './warnings.ts';
 import { type BatchCounts, summarize } from './writing/batch.ts';
 import { countGaps } from './writing/offsets.ts';
 import { partitionColumns } from './writing/partition.ts';
@@ -103,7 +103,7 @@ export const runBatches = async (
         : await unusedSchemaNotices(tx, name, deps.schemas)),
     ];
     for (const notice of notices) run.note(notice);
-    await finishIngestion(tx, run, { interval, summary, hasDomains: Boolean(deps.domains?.length) });
+    await finishIngestion(tx, run, { interval, summary });
 
     const overwritten = committed.reduce((sum, { rewritten }) => sum + rewritten, 0);
     return {
@@ -122,6 +122,7 @@ export const runBatches = async (
   let ingested: Ingested | undefined;
   for await (const round of planRun(deps, request, readers, events)) {
     total = addPlans(total, round);
+    await refuseMisnamedSchemas(pool, name, deps.schemas, total.places);
     deps.report?.planned?.({ ...total, batches: round.batches });
     for (const batch of round.batches) {
       const isLast = round.isLast && batch === round.batches.at(-1);

@@ -1,7 +1,6 @@
 import { isAbsolute } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { z } from 'zod';
-import { retireFailures } from '../platform/jobs/latest-runs.ts';
 import type { RunWorkDeps } from '../platform/jobs/perform.ts';
 import { commandOptions, runQueue, unscheduleRun } from '../platform/jobs/run-kinds.ts';
 import { assistKind } from '../platform/jobs/run-tasks.ts';
@@ -10,7 +9,6 @@ import { declaredConsolidations, scheduledConsolidations } from './declared.ts';
 import { withCurrentFolder } from './domains/stored-folder.ts';
 import { type DueDeps, dueConsolidations } from './due.ts';
 import { inputFormats } from './input-format.ts';
-import { domainsKind } from './runs.ts';
 
 /** Stored input of a consolidation run: its command-line arguments and options. */
 const consolidateInput = z.strictObject({
@@ -64,36 +62,15 @@ export const consolidateRun: WorkKind<ConsolidateInput, DueDeps> = {
   },
 };
 
-/** Refreshes a consolidation's domains from its stored events. A permanent worker leaves that to the next consolidation. */
-export const domainsRun: WorkKind<{ table: string; domains: string }, DueDeps> = {
-  name: domainsKind,
-  role: 'data',
-  input: z.strictObject({ table: z.string(), domains: z.string(), maxMemoryMb: z.number().optional() }),
-  subject: ({ table }) => table,
-  folders: (input) => [withCurrentFolder(input).domains],
-  command: (input) => ['consolidate', '--no-fetch', ...commandOptions(withCurrentFolder(input)), '--json'],
-  failure: (table) => `Refreshing the domains of ${table} failed`,
-  docs: consolidateRun.docs,
-  // `lastro consolidate` loads this file before it starts its readers, and the lake's modules only afterwards.
-  due: (deps) =>
-    async function* () {
-      yield* (await import('./due-domains.ts')).dueDomains(deps);
-    },
-};
-
 export const consolidateAssist = assistKind('consolidate', consolidateRun.docs);
 
 export const consolidateQueues = [runQueue(consolidateRun), runQueue(consolidateAssist)];
 
 /** Removes a table's stored schedule, which ends its alerts, and returns whether there was one. */
-export const unscheduleConsolidation = async (
+export const unscheduleConsolidation = (
   deps: Pick<RunWorkDeps, 'jobs' | 'db'>,
   table: string,
-): Promise<boolean> => {
-  const wasScheduled = await unscheduleRun(deps, consolidateRun, table);
-  if (wasScheduled) await retireFailures(deps.db, domainsKind, table);
-  return wasScheduled;
-};
+): Promise<boolean> => unscheduleRun(deps, consolidateRun, table);
 
 /** Sends the feedback that Kafka did not accept after its run. Returns a sentence if some of it still waits. */
 export const sendWaitingFeedback = async (

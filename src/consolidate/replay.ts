@@ -72,7 +72,14 @@ export const replayQuarantine = async (deps: ReplayDeps, request: ReplayRequest)
   const lease = runLeaseFor({ pool: deps.pool, signal }, 'consolidate', table, 'replay');
   return withLease(lease, async (held) => {
     await using session = await openSession(deps.lake);
-    return await replayUnderLease(deps, session, request, held);
+    const replayed = await replayUnderLease(deps, session, request, held);
+    const { runId } = replayed;
+    if (runId === null) return replayed;
+
+    const { failures } = await refreshDomains({ ...deps, session }, { table, runId, signal });
+    if (failures.length > 0)
+      throw new ExpectedError(`${failures.join('; ')}. Run ${runId} replayed the entries`, 1);
+    return replayed;
   });
 };
 
@@ -110,7 +117,6 @@ const replayUnderLease = async (
     async (started) => {
       const run = { ...started, table, source };
       const { count, snapshotId } = await commitPieces(deps, session, run, interval, pieces);
-      await refreshDomains({ ...deps, session }, { run, rows: count, domains: deps.domains ?? [] });
       return { runId: run.runId, pieces: pieces.length, rows: count, stillBad, snapshotId };
     },
   );
@@ -228,7 +234,7 @@ const commitPieces = async (
       await recordBatch(tx, run, 0, { counts, snapshotId, quarantineSnapshotId: null, feedbackTopic });
       const read = { files: pieces.length, skipped: 0, gaps: 0, snapshotId };
       const summary = summarize([counts], { ...read, ms: performance.now() - started });
-      await finishIngestion(tx, run, { interval, summary, hasDomains: Boolean(deps.domains?.length) });
+      await finishIngestion(tx, run, { interval, summary });
       return { count, snapshotId };
     },
   );

@@ -16,7 +16,7 @@ import * as ledger from '../platform/ledger/ledger.ts';
 import type { Tx } from '../platform/postgres/pool.ts';
 import type { ConsolidateDeps } from './consolidate.ts';
 import { changedDay } from './domains/events.ts';
-import { buildWithout, refreshEach } from './domains/refresh.ts';
+import { refreshDomains } from './domains/refresh.ts';
 import { queueFeedback } from './feedback/queue.ts';
 import type { RolledBackBody } from './feedback/schemas.ts';
 import { consolidateKinds, ledgerSource, pipeline } from './runs.ts';
@@ -72,9 +72,9 @@ export const previewRollback = async (deps: RollbackDeps, runId: string) => {
 };
 
 /**
- * Rolls back a consolidation run in one commit: its events, quarantine entries, SQL model rows, records of
+ * Rolls back a consolidation run in one commit: its events, quarantine entries, records of
  * processed objects, Kafka offsets and replays, and its day's ledger interval. The next run ingests the same
- * objects again. Queues a `rolled_back` feedback message for Kafka.
+ * objects again. Queues a `rolled_back` feedback message for Kafka, and refreshes the domains.
  * It deletes rows instead of reverting snapshots, so it also works after compaction or snapshot expiry.
  * @throws ExpectedError if the run does not exist, was already rolled back, or another run replayed its
  * quarantine entries
@@ -97,27 +97,18 @@ const undo = async (deps: RollbackDeps, session: DuckSession, runId: string, fen
   const run = await findConsolidation(deps, runId);
   await requireUndoable(deps, session, run);
 
-  const day = run.startedAt.toISOString().slice(0, 10);
   const tools = { ...deps, session };
   const undone = { runId, table: run.subject };
   const changeId = `${runId}-rollback`;
-  const domains = await Array.fromAsync(deps.domains ?? [], (domain) =>
-    buildWithout(tools, { ...undone, changeId }, domain, day),
-  );
-  const changes = [
-    ...[run.subject, quarantineTable(run.subject)].map((table) => ({
-      table,
-      deleteWhere: rowsOfRun(runId),
-      using: tools,
-      ...changedDay(run.startedAt),
-      summary: { 'lastro.rolled-back': runId },
-    })),
-    ...domains.flatMap((domain) => domain?.changes ?? []),
-  ];
+  const changes = [run.subject, quarantineTable(run.subject)].map((table) => ({
+    table,
+    deleteWhere: rowsOfRun(runId),
+    using: tools,
+    ...changedDay(run.startedAt),
+    summary: { 'lastro.rolled-back': runId },
+  }));
   const result = await commit(deps, { fence, id: changeId }, changes, async (tx, { deletedRows }) => {
     const rows = deletedRows[run.subject] ?? 0;
-    // SQL models not passed to this rollback stay marked stale until they are refreshed.
-    for (const domain of domains) await domain?.record(tx);
     await forget(tx, run, fence);
     const names = (deps.domains ?? []).map(({ name }) => name);
     if (deps.feedbackTopic !== undefined) await queueRollbackFeedback(tx, deps.feedbackTopic, run, rows);
@@ -125,9 +116,7 @@ const undo = async (deps: RollbackDeps, session: DuckSession, runId: string, fen
     return { ...undone, rows, quarantined: deletedRows[quarantineTable(run.subject)] ?? 0, domains: names };
   });
 
-  // A domain that the commit has rebuilt still needs its alerts evaluated. Unless it is built by ingestion day, the commit
-  // has also marked it as stale, and that mark cannot be told from one of a concurrent change.
-  const { failures, waiting } = await refreshEach(tools, { ...undone, changeId, fence }, deps.domains ?? []);
+  const { failures, waiting } = await refreshDomains({ ...tools, clock: deps.lake.clock }, undone);
   const outdated = [...failures, ...waiting.values()];
   if (outdated.length > 0) throw new ExpectedError(`${outdated.join('; ')}. Run ${runId} was rolled back`, 1);
   return result;

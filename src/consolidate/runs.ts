@@ -1,8 +1,8 @@
 import { runLease } from '../platform/jobs/run-lease.ts';
-import { type LeasedRun, recordCounts } from '../platform/jobs/runs.ts';
+import type { LeasedRun } from '../platform/jobs/runs.ts';
 import type { Fence } from '../platform/ledger/leases.ts';
 import * as ledger from '../platform/ledger/ledger.ts';
-import type { Db, Tx } from '../platform/postgres/pool.ts';
+import type { Tx } from '../platform/postgres/pool.ts';
 
 /** The run summary that `lastro consolidate --json` prints. */
 export type Summary = {
@@ -47,9 +47,6 @@ export const leaseName = (table: string): string => runLease('consolidate', tabl
 
 /** Consolidation's pipeline name in the ledger. */
 export const pipeline = 'consolidate';
-
-/** The kind of run that only refreshes a table's domains. */
-export const domainsKind = 'domains';
 
 /**
  * The kinds of run that write an events table: a consolidation of input files, or a replay of quarantined
@@ -102,14 +99,13 @@ const finishDay = async (tx: Tx, run: TableRun, interval: string, summary: Summa
   }
 };
 
-/** Records, in their last commit, that a run's events are loaded. A run with domains ends only after those. */
+/** Records, in their last commit, that a run's events are loaded. */
 export const finishIngestion = async (
   tx: Tx,
   run: TableRun & Pick<LeasedRun, 'finish'>,
-  { interval, summary, hasDomains }: { interval: string; summary: Summary; hasDomains: boolean },
+  { interval, summary }: { interval: string; summary: Summary },
 ): Promise<void> => {
-  if (hasDomains) await recordCounts(tx, run.runId, summary);
-  else await run.finish(tx, { counts: summary });
+  await run.finish(tx, { counts: summary });
   await finishDay(tx, run, interval, summary);
 };
 
@@ -122,16 +118,4 @@ export const failDay = async (
 ): Promise<void> => {
   const done = await tx.query(`SELECT FROM intervals WHERE id = $1 AND state = 'done'`, [id]);
   if (done.rowCount === 0) await ledger.markFailed(tx, { id, fence, runId, error });
-};
-
-/** Names in a run's details the domains that it could not build, so that their downstream tables count as behind. */
-export const recordFailedDomains = async (
-  db: Db,
-  runId: string,
-  tables: readonly string[],
-): Promise<void> => {
-  await db.query('UPDATE runs SET details = details || $2 WHERE run_id = $1', [
-    runId,
-    JSON.stringify({ failedDomains: tables }),
-  ]);
 };

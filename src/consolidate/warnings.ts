@@ -1,7 +1,9 @@
 /** The options and schemas of a consolidation that have no effect. */
+
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { DefinitionWarning } from '../platform/cli/definition-warnings.ts';
+import { ExpectedError } from '../platform/errors.ts';
 import type { Db } from '../platform/postgres/pool.ts';
 import { nearest } from '../shared/edit-distance.ts';
 import type { Consolidation } from './declared.ts';
@@ -43,7 +45,6 @@ const unusedSchemas = async (
 
   const schemas = names.map((topic) => ({ topic }));
   const used = new Set(topics.map((topic) => schemaOfTopic(schemas, topic)?.topic));
-  const unchecked = topics.filter((topic) => !schemaOfTopic(schemas, topic));
 
   const explain = (name: string): string => {
     const topic = name.endsWith(subjectSuffix) ? name.slice(0, -subjectSuffix.length) : name;
@@ -53,13 +54,41 @@ const unusedSchemas = async (
     if (topics.length === 0) {
       return `the files of ${table} have no topic in their names; to check them all, give this file as the schema`;
     }
-
-    const meant = nearest(topic, unchecked);
-    return `${table} has loaded no topic ${topic}${meant ? `; did you mean ${meant}${schemaSuffix}?` : ''}`;
+    return `${table} has loaded no topic ${topic}`;
   };
   return new Map(
     names.filter((name) => !used.has(name)).map((name) => [name, `it checks no event: ${explain(name)}`]),
   );
+};
+
+/**
+ * Stops a run before it loads a topic unchecked, if a schema that no topic uses has nearly that topic's name.
+ * @throws ExpectedError
+ */
+export const refuseMisnamedSchemas = async (
+  db: Db,
+  table: string,
+  schemas: EventSchemas = [],
+  places: readonly { readonly topic: string }[],
+): Promise<void> => {
+  const arriving = places.map(({ topic }) => topic);
+  const unchecked = arriving.filter((topic) => !schemaOfTopic(schemas, topic));
+  if (schemas.length === 0 || unchecked.length === 0) {
+    return;
+  }
+
+  const topics = [...arriving, ...((await loadedTopics(db, table)) ?? [])];
+  const used = topics.map((topic) => schemaOfTopic(schemas, topic));
+  const referenced = schemas.flatMap(({ references = {} }) => Object.keys(references));
+
+  for (const { topic = '' } of schemas.filter((schema) => !used.includes(schema))) {
+    const meant = nearest(topic.replace(subjectSuffix, ''), unchecked);
+    if (meant !== undefined && !referenced.some((address) => address.endsWith(topic + schemaSuffix))) {
+      throw new ExpectedError(
+        `${topic}${schemaSuffix} matches no topic; did you mean ${meant}${schemaSuffix}? To load ${meant} unchecked, write {} in that file`,
+      );
+    }
+  }
 };
 
 /** For a run with `--schema`: a notice for each file of its folder that has checked no event. */

@@ -114,7 +114,10 @@ const tellWorker = async (context: OpenCliContext, error: unknown, message: stri
 /** Runs one command line and returns its exit code: 0 success, 1 failure or a negative result, 2 invalid usage. */
 export const runCommandLine = async (proc: NodeJS.Process, argv: readonly string[]): Promise<number> => {
   const args = argv[0] === 'help' ? [...argv.slice(1), '--help'] : argv;
-  const context = openCliContext(proc);
+  const context: OpenCliContext = Object.assign(openCliContext(proc), {
+    refreshDownstream: async (tables: readonly string[]) =>
+      (await import('../transforms/cli.ts')).refreshDownstream(context, tables),
+  });
   const home = findHome(proc.env);
   const dedicated = isDedicated(home);
   try {

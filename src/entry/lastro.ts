@@ -34,3 +34,8 @@ process.exitCode =
   args[0] === warmArgument && process.connected
     ? await serveCommands((each) => runCommandLine(process, each))
     : await runCommandLine(process, args);
+
+const { hasAbandonedFiles } = await import('../platform/cli/contained-load.ts');
+if (hasAbandonedFiles()) {
+  process.stdout.write('', () => process.stderr.write('', () => process.exit()));
+}

@@ -1,6 +1,6 @@
 import { alertQueues } from '../alerts/jobs.ts';
 import { archiveRun } from '../archive/jobs.ts';
-import { consolidateAssist, consolidateRun, domainsRun } from '../consolidate/jobs.ts';
+import { consolidateAssist, consolidateRun } from '../consolidate/jobs.ts';
 import { insightQueues } from '../insights/jobs.ts';
 import { catalogChore, maintenanceRun } from '../lake/jobs.ts';
 import { loadRun } from '../load/jobs.ts';
@@ -9,7 +9,7 @@ import { migrateRun } from '../migrate/jobs.ts';
 import { decisionRetentionQueue, monitorRun, trainRun } from '../models/jobs.ts';
 import { orderQueues } from '../orders/jobs.ts';
 import {
-  goldRun,
+  checksRun,
   type PipelineWorkDeps,
   pipelineAlertsChore,
   pipelineAssistRun,
@@ -45,10 +45,8 @@ export const allWork: readonly Work<WorkDeps>[] = [
   tableRetentionRun,
   pipelineRun,
   pipelineAssistRun,
-  // These three may read each other; see worker/pass-plan.ts.
-  domainsRun,
-  goldRun,
   transformRun,
+  checksRun,
   pipelineAlertsChore,
   monitorRun,
   trainRun,
@@ -77,14 +75,12 @@ export const allQueues: readonly Queue<object>[] = [
 /** The retry handlers of `lastro runs retry`, by run kind. */
 export const runRetries: Readonly<Record<string, RetryRun>> = {
   ...Object.fromEntries(runKinds.map((kind) => [kind.name, retryOf(kind)])),
-  gold: retryOf(goldRun),
   report: retryReport,
 };
 
 /** The kinds of run that the API shows as data flows, and how each is retried. */
 export const flowRuns = {
   pipeline: retryRules(pipelineRun),
-  gold: retryRules(goldRun),
   transform: retryRules(transformRun),
   load: retryRules(loadRun),
   consolidate: retryRules(consolidateRun),

@@ -10,7 +10,7 @@ import {
   policyOfTable,
   type Table,
 } from '../lake/lake.ts';
-import { goldTable, silverTable } from '../pipelines/pipelines.ts';
+import { silverTable } from '../pipelines/pipelines.ts';
 import { hasScope, type Principal } from '../platform/http/auth.ts';
 import { isForEveryArea } from '../platform/http/every-area.ts';
 import type { FlowKind } from './schema.ts';
@@ -23,7 +23,6 @@ export type FlowKey = { readonly kind: FlowKind; readonly name: string };
 /** Returns the lake table that a flow writes. */
 export const tableOf = ({ kind, name }: FlowKey): string => {
   if (kind === 'pipeline') return silverTable(name);
-  if (kind === 'gold') return goldTable(name);
   return kind === 'archive' ? archivedOrdersTable : name;
 };
 

@@ -23,7 +23,6 @@ export const isFlowRun = (run: Run): run is FlowRun => runKinds.some((kind) => k
 /** The counts that add up to the rows that a run wrote. */
 const rowCounts: Record<RunKindName, readonly string[]> = {
   pipeline: ['added'],
-  gold: ['records'],
   transform: ['records'],
   load: ['rows'],
   consolidate: ['rows'],

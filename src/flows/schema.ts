@@ -1,7 +1,7 @@
 import { z } from 'zod';
 
 /** The kinds of data flow that record runs. A stream has none, and is listed only for its quarantine. */
-export const runKinds = ['pipeline', 'gold', 'load', 'consolidate', 'archive', 'transform'] as const;
+export const runKinds = ['pipeline', 'load', 'consolidate', 'archive', 'transform'] as const;
 export const flowKinds = [...runKinds, 'stream'] as const;
 
 export type RunKindName = (typeof runKinds)[number];

@@ -137,7 +137,9 @@ export const querySchema = z
     sql: z.string().min(1).max(50_000),
     maxRows: count.min(1).max(10_000).default(1_000),
     parameters: parametersSchema.optional(),
-    timeZone: timeZoneSchema.default('UTC'),
+    timeZone: timeZoneSchema
+      .optional()
+      .describe("The zone in which the query cuts days. Default: the installation's, LASTRO_ZONE."),
   })
   .meta({
     title: 'LakeQuery',

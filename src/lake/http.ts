@@ -25,6 +25,7 @@ import { type AccessDecision, decideAccess, listAccess, requestAccess } from './
 import { configuredPolicies, unmatchedEntries } from './policies/policies.ts';
 import { queryAsReader, type ReaderQuery } from './policies/query-as-reader.ts';
 import { restCatalogRoutes } from './rest-catalog.ts';
+import { installationZone } from './zone.ts';
 
 const operation = operationsOf('lake');
 
@@ -56,7 +57,12 @@ export const lakeRoutes =
     const query = async (request: FastifyRequest, reply: FastifyReply, asked: ReaderQuery) => {
       const limits = { seconds: config.SQL_API_SECONDS, signal: whileConnected(reply) };
       const deps = { db, clock, policies, engine: (await opened()).engine };
-      return queryAsReader(deps, callerOf(request), asked, limits);
+      return queryAsReader(
+        deps,
+        callerOf(request),
+        { ...asked, timeZone: asked.timeZone ?? installationZone(config).name },
+        limits,
+      );
     };
     if (policies.builtIn) {
       const entries = unmatchedEntries(policies, (await listTables(await lake())).map(formatTableName));

@@ -146,13 +146,13 @@ export {
   subquery,
   transformOwner,
 } from './model-registry/model.ts';
-export { staleReaders } from './model-registry/stale-readers.ts';
+export { refreshReaders, staleReaders } from './model-registry/stale-readers.ts';
 export {
   builtHashes,
-  clearGroups,
   dependentModels,
   forgetModel,
   markModel,
+  markStale,
   modelsReading,
   readStaleness,
   recordBuild,
@@ -345,6 +345,7 @@ export {
   periodText,
   type TablePeriod,
 } from './privacy/removal/periods.ts';
+export { queryUsesZone } from './query/zone-use.ts';
 export { alertText, evaluateAlerts } from './sql-models/alerts/evaluate.ts';
 export { type FiringAlert, firingAlerts, recordAlerts } from './sql-models/alerts/store.ts';
 export {
@@ -362,13 +363,47 @@ export { describeOnDuckDb, inLakeTypes, isDuckDbError } from './sql-models/on-du
 export { claimModelTable, takeoverAdvice } from './sql-models/ownership.ts';
 export { describePartitions, type PartitionReport } from './sql-models/partitions.ts';
 export { firstProtected } from './sql-models/protection.ts';
-export { type RefreshOutcome, refreshAsRun, refreshInOrder, refreshModel } from './sql-models/refresh.ts';
 export type { ModelDeps } from './sql-models/result.ts';
 export { onBothEngines } from './sql-models/run-model.ts';
+export { defineMacros } from './sql-models/session-tables.ts';
 export { awaitsFirstLoad, sourceTables } from './sql-models/sources.ts';
 export { LineError, locateError } from './sql-models/sql-file/errors.ts';
 export type { LineName } from './sql-models/sql-file/headers.ts';
-export { type LineWarning, type Period, parseSqlFile, type SqlFile } from './sql-models/sql-file/parse.ts';
+export { type Period, parseSqlFile, type SqlFile } from './sql-models/sql-file/parse.ts';
 export type { Query } from './sql-models/sql-file/sections.ts';
-export { sqlTokens } from './sql-models/sql-file/statements.ts';
+export { sqlTokens } from './sql-models/sql-file/tokens.ts';
+export {
+  type GraphOptions,
+  orderTransforms,
+  type TransformNode,
+  transformGraph,
+  withWaits,
+} from './sql-models/transforms/graph.ts';
+export {
+  type FeedbackHooks,
+  refreshTransforms,
+  type TableOutcome,
+  type TransformDeps,
+  type Valid as ValidNode,
+  walkInOrder,
+} from './sql-models/transforms/run.ts';
+export {
+  type Attempt,
+  areAlertsDue,
+  attemptOf,
+  latestRun,
+  missingSources,
+  whyStale,
+} from './sql-models/transforms/state.ts';
+export type { TransformGraphDeps } from './sql-models/transforms/transform.ts';
+export {
+  type BindDeps,
+  type Definition,
+  faultAt,
+  fileTransform,
+  isRedefined,
+  type Transform,
+} from './sql-models/transforms/transform.ts';
+export { adoptZone } from './sql-models/transforms/zone.ts';
 export { describeWays } from './sql-models/ways.ts';
+export { installationZone, tablesBeforeZone, zoneChoice, zoneOfNewTimes } from './zone.ts';

@@ -15,6 +15,7 @@ import type { Lake, LakeHolds } from './iceberg/table.ts';
 import { listTables, openLake } from './iceberg/tables.ts';
 import { cacheSettings, describeMachine, jobLimits } from './limits.ts';
 import { configuredPolicies } from './policies/policies.ts';
+import { installationZone } from './zone.ts';
 
 /** These modules are imported on demand, because they load the lake's write path, which a query does not need. */
 const loadHolds = () => import('./privacy/holds/holds.ts');
@@ -85,6 +86,7 @@ export const openConfiguredLake = async ({
   const limits = jobLimits(config, await describeMachine(config.LASTRO_HOME));
   const lake: Lake = {
     ...openLake({ store, catalog, clock: time.now }),
+    zone: installationZone(config),
     limits,
     cache: cacheSettings(config),
     cluster,

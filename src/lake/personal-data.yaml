@@ -18,7 +18,8 @@
     held_row_searches: { plain: table_uuid rules_hash changes }
     quarantine_dismissals: { redacted: note, kept: dismissed_by, plain: table_name quarantine_id }
     lake_views: { kept: sql, plain: name about unmasks }
-    sql_models: { plain: table_name reads grouping hash correction baseline }
+    sql_models: { plain: table_name reads grouping hash correction baseline zone }
+    tables_before_zone: { plain: table_name }
     engine_checks: { plain: engine passed differing }
     sql_model_files: { plain: table_name }
     sql_model_stale: { kept: group_key, plain: table_name }

@@ -199,6 +199,7 @@ const readingOptions = (
     target.columns.some(({ type }) => readableType(type) !== type);
   return {
     ...followRecipe(recipe, file.reader, target.keepsTypes),
+    defaultZone: request.defaultZone,
     ...(request.rename && {
       aliases: withRenames(namerOf(recipe, file.reader), planRenames(request, target), file.name),
     }),
@@ -267,13 +268,15 @@ export const inspectFiles = async (work: Work, selection: Selection): Promise<Re
 };
 
 /**
- * Returns the time zone of a column's local times. It defaults to UTC if the column's type was stated
+ * Returns the time zone of a column's local times. It has a default if the column's type was stated
  * explicitly.
  * @throws ExpectedError if the zone is unknown
  */
 export const zoneOf = ({ request }: Work, { recipe, schema }: Reading, name: string): string =>
   zoneIn(
-    schema.stated.has(name) ? { ...recipe, timeZone: recipe.timeZone ?? 'UTC' } : recipe,
+    schema.stated.has(name)
+      ? { ...recipe, timeZone: recipe.timeZone ?? request.defaultZone ?? 'UTC' }
+      : recipe,
     request.reader ?? {},
     name,
   );

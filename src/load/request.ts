@@ -71,6 +71,8 @@ export type LoadRequest = OriginOptions & {
   /** The period for the columns that `personal` declares with `erase`, or else for those declared so before. */
   readonly retain?: PersonalColumn['retain'];
   readonly reader?: InspectOptions;
+  /** The zone of times without an offset in a column of a declared type, if nothing else gives one. Default: UTC. */
+  readonly defaultZone?: string;
   /**
    * The `lastro load` arguments with which `lastro runs retry` repeats this load; absent if it cannot be
    * repeated.

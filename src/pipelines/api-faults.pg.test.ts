@@ -1,5 +1,6 @@
 // @module-tag slow
 import type { IncomingMessage } from 'node:http';
+import { json as readJson } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import {
   type Handler,
@@ -173,6 +174,21 @@ describe('API failures', () => {
     );
     expect((await api.run(pipeline)).windows).toMatchObject([{ state: 'done', report: { added: 3 } }]);
     expect(await api.states(pipeline)).toEqual(['done', 'done']);
+  });
+
+  it('sends a secret of the body, and stores only its name', async () => {
+    const pipeline = api.makePipeline({
+      source: { method: 'POST', body: { login: { password: secret('API_TOKEN') } } },
+    });
+    const bodies: unknown[] = [];
+    api.handler = async (request, response) => {
+      bodies.push(await readJson(request));
+      json(response, []);
+    };
+    await api.run(pipeline, { API_TOKEN: 's3"cret' });
+
+    expect(bodies).toMatchObject([{ login: { password: 's3"cret' } }]);
+    expect(JSON.stringify(await api.fixture.rows(`bronze.${pipeline.name}`))).not.toContain('cret');
   });
 
   it('follows neither a redirect nor a next-page link to another host, so no secret leaks', async () => {

@@ -51,6 +51,7 @@ Exit codes: 0 success, 1 a run or a check failed, 2 invalid usage.`,
   addPlan(pipeline, context);
   addRun(pipeline, context);
   addBackfill(pipeline, context);
+  addKeep(pipeline, context);
   addStatus(pipeline, context);
   addCompare(pipeline, context);
   addDiff(pipeline, context);
@@ -66,6 +67,17 @@ const addList = (pipeline: Command, context: CliContext): void => {
     .description('list the built-in pipelines, those from `pipeline new` and those in LASTRO_PIPELINES')
     .option(...jsonOption)
     .action(async (options: { json?: boolean }) => (await load()).listCommand(context, options));
+};
+
+const addKeep = (pipeline: Command, context: CliContext): void => {
+  effect(pipeline.command('keep'), 'writes')
+    .description('record that the stored windows are still right after an edit of the request or the range')
+    .argument('<name>', 'pipeline name')
+    .option(...jsonOption)
+    .addHelpText('after', '\nExample:\n  lastro pipeline keep vendas')
+    .action(async (name: string, options: { json?: boolean }) =>
+      (await loadChanges()).keepCommand(context, name, options),
+    );
 };
 
 const addRun = (pipeline: Command, context: CliContext): void => {
@@ -85,7 +97,10 @@ const addRun = (pipeline: Command, context: CliContext): void => {
       percentOption,
     )
     .option('--no-fetch', 'call no source; only apply changed definitions to the stored responses')
-    .option('--layer <name>', 'silver: only bronze and silver; gold: only stale gold tables')
+    .option(
+      '--layer <name>',
+      'silver: only bronze and silver; gold: stale gold tables and checks; checks: only those',
+    )
     .option('--limit <count>', 'max runs per pipeline, each of up to catchUpSpan windows', integerOption())
     .option('--parallel <count>', 'number of pipelines to run concurrently', integerOption(), 2)
     .option('--dry-run', 'preview the run, like `plan`')
@@ -198,7 +213,9 @@ Examples:
 
 const addRollback = (pipeline: Command, context: CliContext): void => {
   effect(pipeline.command('rollback'), 'writes-tables')
-    .description('roll the silver table and its watermark back to an earlier run, and refresh gold')
+    .description(
+      'roll the silver table and its watermark back to an earlier run, and refresh its downstream tables',
+    )
     .argument('<name>', 'pipeline name')
     .option('--to <run>', 'restore the state after this run')
     .option('--before <run>', 'restore the state before this run')

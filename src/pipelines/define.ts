@@ -16,7 +16,9 @@ import {
 import { goldErrors, shapeErrors } from './definition/declaration-schema.ts';
 import { httpSourceErrors, requestSlices } from './definition/http-faults.ts';
 import { type GoldInput, normalizeGold, normalizeInput, type PipelineShorthand } from './definition/input.ts';
+import { likelyMistakes } from './definition/likely-mistakes.ts';
 import { parentKeyErrors } from './definition/parent-key.ts';
+import { markSecret } from './definition/secrets.ts';
 import { readsFullLists, returnsChanges } from './definition/windows.ts';
 
 const columnShape = /^[a-z][a-z0-9_]*$/;
@@ -162,6 +164,13 @@ const checkFreshness = ({ name, freshness, gold = [], silver }: PipelineDeclarat
  * @throws ExpectedError listing all validation errors
  */
 export const definePipeline = (input: PipelineShorthand): Pipeline => {
+  const refuse = (errors: readonly string[]): void => {
+    if (errors.length > 0) {
+      const lines = errors.map((error) => `  ${error}`);
+      throw new ExpectedError(`pipeline ${input.name} is not valid:\n${lines.join('\n')}`);
+    }
+  };
+
   const errors = shapeErrors(input);
   try {
     errors.push(...checkConsistency(normalizeInput(input)));
@@ -169,23 +178,20 @@ export const definePipeline = (input: PipelineShorthand): Pipeline => {
     // Missing or malformed parts can make this check throw, but they are already reported as shape errors.
     if (errors.length === 0) throw error;
   }
-
-  if (errors.length > 0) {
-    const lines = errors.map((error) => `  ${error}`);
-    throw new ExpectedError(`pipeline ${input.name} is not valid:\n${lines.join('\n')}`);
-  }
+  refuse(errors);
 
   const declaration = normalizeInput(input);
   const { source, silver } = declaration;
-  return {
+  const adapted = {
     ...declaration,
     source: (source.kind === 'custom' && source.forSilver?.(silver)) || source,
-    checked: true,
   };
+  refuse(likelyMistakes(adapted));
+  return { ...adapted, checked: true };
 };
 
-/** A header's value from the environment: `secret('BCB_TOKEN', 'Bearer ')`. */
-export const secret = (name: string, prefix?: string): Secret => ({ secret: name, prefix });
+/** A value of a header or an object body, from the environment: `secret('BCB_TOKEN', 'Bearer ')`. */
+export const secret = (name: string, prefix?: string): Secret => markSecret({ secret: name, prefix });
 
 /**
  * Helpers passed to a pipeline file that cannot import from Lastro: `export default (kit) =>

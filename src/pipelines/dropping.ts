@@ -1,15 +1,16 @@
 /** What `lastro pipeline drop` must know about a pipeline. All of it works after the pipeline's file is gone. */
 import { basename } from 'node:path';
-import { findTable, type LakeDeps, ownerProperty, owningPipeline } from '../lake/lake.ts';
+import { findTable, type LakeDeps, ownerProperty, owningPipeline, transformOwner } from '../lake/lake.ts';
 import { type IncidentDeps, reportOutcome } from '../platform/jobs/incidents.ts';
 import { runLease } from '../platform/jobs/run-lease.ts';
 import type { Db, Tx } from '../platform/postgres/pool.ts';
 import { cadenceNames } from './definition/windows.ts';
 import { showCapture } from './extract/bronze.ts';
 import { goldTable } from './gold/gold.ts';
+import { goldName } from './gold/refresh.ts';
 import { pipelineTables } from './pipeline-tables.ts';
 import type { Catalogue } from './registry.ts';
-import { goldKind, goldRefreshKind, pipelineKind } from './runs.ts';
+import { checksKind, pipelineKind } from './runs.ts';
 
 export type StoredPipeline = {
   readonly name: string;
@@ -28,7 +29,7 @@ const goldOf = async (db: Db, { listed }: Catalogue, name: string): Promise<stri
     `SELECT DISTINCT ON (kind, subject) kind, subject, details ->> 'file' AS file FROM runs
      WHERE (kind = $1 AND subject = $2 OR kind = $3) AND details ->> 'file' IS NOT NULL AND NOT details ? 'isDropped'
      ORDER BY kind, subject, seq DESC`,
-    [pipelineKind, name, goldKind],
+    [pipelineKind, name, transformOwner],
   );
   const owners = new Map(
     listed.flatMap(({ pipeline }) =>
@@ -39,9 +40,9 @@ const goldOf = async (db: Db, { listed }: Catalogue, name: string): Promise<stri
   // Files match by name, since a deployment may move their folder.
   const ownFile = rows.find(({ kind }) => kind === pipelineKind)?.file;
   const built = rows.filter(
-    ({ kind, file }) => kind === goldKind && ownFile && basename(file) === basename(ownFile),
+    ({ kind, file }) => kind === transformOwner && ownFile && basename(file) === basename(ownFile),
   );
-  const candidates = new Set([...owners.keys(), ...built.map(({ subject }) => subject)]);
+  const candidates = new Set([...owners.keys(), ...built.map(({ subject }) => goldName(subject))]);
   return [...candidates].filter((gold) => (owners.get(gold) ?? name) === name).sort();
 };
 
@@ -78,7 +79,7 @@ export const storedPipeline = async (
   const leases = [
     runLease(pipelineKind, name),
     runLease('checks', name),
-    ...gold.map((each) => runLease(goldKind, each)),
+    ...gold.map((each) => runLease(transformOwner, goldTable(each))),
   ];
   return { name, gold, tables, windows: rows[0]?.windows ?? 0, leases };
 };
@@ -107,17 +108,19 @@ export const slotsOf = async (deps: LakeDeps, name: string): Promise<Slot[]> => 
   return [...slots.values()];
 };
 
+/** The tables of the database that have a column `pipeline`, besides the ledger. */
+export const pipelineRecords = [
+  'pipeline_captures',
+  'pipeline_sets',
+  'pipeline_silver',
+  'pipeline_checks',
+  'pipeline_replays',
+  'kept_out_windows',
+];
+
 /** Deletes a pipeline's windows, responses' index and checks, and ends its alerts. Its runs stay, marked as dropped. */
 export const forgetPipeline = async (tx: Tx, { name, gold, tables }: StoredPipeline): Promise<void> => {
-  const records = [
-    'pipeline_captures',
-    'pipeline_sets',
-    'pipeline_silver',
-    'pipeline_checks',
-    'pipeline_replays',
-    'kept_out_windows',
-  ];
-  for (const table of records) {
+  for (const table of pipelineRecords) {
     await tx.query(`DELETE FROM ${table} WHERE pipeline = $1`, [name]);
   }
   await tx.query('DELETE FROM pipeline_freshness WHERE table_name = ANY ($1)', [tables]);
@@ -131,7 +134,7 @@ export const forgetPipeline = async (tx: Tx, { name, gold, tables }: StoredPipel
   await tx.query(
     `UPDATE runs SET details = details || '{"isDropped": true, "isRetired": true}'
      WHERE (kind = ANY ($1) AND subject = $2 OR kind = $3 AND subject = ANY ($4)) AND NOT details ? 'isDropped'`,
-    [[pipelineKind, goldRefreshKind], name, goldKind, gold],
+    [[pipelineKind, checksKind], name, transformOwner, gold.map(goldTable)],
   );
 };
 
@@ -139,7 +142,7 @@ export const forgetPipeline = async (tx: Tx, { name, gold, tables }: StoredPipel
 export const resolvePipelineIncidents = async (deps: IncidentDeps, name: string): Promise<void> => {
   const states = ['stale', 'stale_tables', 'source_log'].map((state) => `${pipelineKind}:${name}:${state}`);
 
-  for (const id of [`${pipelineKind}:${name}`, `${goldRefreshKind}:${name}`, ...states]) {
+  for (const id of [`${pipelineKind}:${name}`, `${checksKind}:${name}`, ...states]) {
     const subject = { id: `lastro:${id}`, title: `Pipeline ${name} was dropped`, part: 'Lastro pipelines' };
     await reportOutcome(deps, subject, { docs: 'docs/data/pipelines.md' });
   }

@@ -11,9 +11,9 @@ import {
   differencesTable,
   explainMissingColumns,
 } from './compare/compare.ts';
+import { checkName } from './definition/check-name.ts';
 import type { Pipeline } from './definition/declaration.ts';
 import { returnsChanges } from './definition/windows.ts';
-import { checkName } from './quality/check-sql.ts';
 import { dueChecks, recordOutcomes } from './quality/outcomes.ts';
 import { qualityChanges, stageQuality } from './quality/quality-tables.ts';
 import { silverTable } from './schema/silver-tables.ts';

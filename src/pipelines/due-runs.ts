@@ -1,34 +1,32 @@
-/** Which pipelines and gold tables a worker runs now. Windows missed during downtime are due, since the ledger decides. */
+/** Which pipelines and checks a worker runs now. Windows missed during downtime are due, since the ledger decides. */
 import type { Pool } from 'pg';
-import { builtHashes, registeredModels, staleModels, waitingModels } from '../lake/lake.ts';
-import { openDuckDb } from '../platform/duckdb/session.ts';
+import { staleModels, waitingModels } from '../lake/lake.ts';
 import { lastCompleted } from '../platform/jobs/completions.ts';
 import { failingSubjects } from '../platform/jobs/latest-runs.ts';
 import type { RunWorkDeps } from '../platform/jobs/perform.ts';
 import { failedCommand } from '../platform/jobs/retry-policy.ts';
 import type { DueRun } from '../platform/jobs/work.ts';
 import { wallClock } from '../shared/zones.ts';
-import { pipelinesInUse, type UseDeps } from './built-in-use.ts';
-import { definitionHash, goldHash } from './definition/code-hash.ts';
+import { isConfigured, pipelinesInUse, type UseDeps } from './built-in-use.ts';
 import { lastTime, nextTime } from './definition/cron.ts';
 import type { Pipeline } from './definition/declaration.ts';
+import { definitionHash } from './definition/fingerprints.ts';
 import { type CadenceName, cadencesOf } from './definition/windows.ts';
 import { dueWindows } from './due-windows.ts';
 import { goldTable } from './gold/gold.ts';
-import { goldGraph } from './gold/gold-graph.ts';
 import { retireRemoved } from './monitoring/removed-pipelines.ts';
-import { isListOutdated, newlyOutdated, recordDefinition } from './outdated/outdated.ts';
-import { hasNewChecks } from './quality/outcomes.ts';
+import { awaitedDecision, isListOutdated, recordDefinition } from './outdated/outdated.ts';
+import { dueChecks, hasNewChecks } from './quality/outcomes.ts';
 import { type Listed, type PipelineFiles, scheduledPipelines } from './registry.ts';
 import {
-  goldRefreshKind,
+  checksKind,
   hasNewLayout,
   isEditedSinceFailure,
   isModelChanged,
   pipelineKind,
   readSilverState,
 } from './runs.ts';
-import { recordFolder } from './worker-folder.ts';
+import { lacksFolder, recordFolder } from './worker-folder.ts';
 
 export type DueDeps = PipelineFiles &
   UseDeps &
@@ -106,85 +104,64 @@ export const duePipelines = (deps: DueDeps): Finder<{ pipeline: string; cadence?
   };
 };
 
-/** Whether a worker has run a pipeline since it last completed that pipeline's gold tables and checks. */
-const hasRunSinceGold = async (db: Pool, { name }: Pipeline): Promise<boolean> => {
-  const { rows } = await db.query<{ at: Date }>(
-    `SELECT finished_at AS at FROM runs WHERE kind = $1 AND subject = $2 AND state = 'done' AND job_id IS NOT NULL
-     ORDER BY seq DESC LIMIT 1`,
-    [pipelineKind, name],
+/** Returns the time of silver's latest run or gold's latest build, if no worker has completed the pipeline's checks since. */
+const changedSinceChecks = async (
+  db: Pool,
+  name: string,
+  gold: readonly string[],
+): Promise<number | undefined> => {
+  const { rows } = await db.query<{ at: Date | null }>(
+    `SELECT greatest((SELECT finished_at FROM runs WHERE kind = $1 AND subject = $2 AND state = 'done' ORDER BY seq DESC LIMIT 1),
+       (SELECT max(built_at) FROM sql_models WHERE table_name = ANY ($3))) AS at`,
+    [pipelineKind, name, gold],
   );
-  if (!rows[0]) return false;
+  const changedAt = rows[0]?.at;
+  const checkedAt = await lastCompleted(db, { kind: checksKind, subject: name });
 
-  const refreshedAt = await lastCompleted(db, { kind: goldRefreshKind, subject: name });
-  return refreshedAt === undefined || refreshedAt < rows[0].at;
+  return changedAt && (checkedAt === undefined || checkedAt < changedAt) ? changedAt.getTime() : undefined;
 };
 
-/** Whether a loaded pipeline has a new or edited gold table, except one that still waits for the same missing tables. */
-const isGoldChanged = async (db: Pool, pipeline: Pipeline, waiting: readonly string[]): Promise<boolean> => {
-  const { gold = [] } = pipeline;
-  const built = await builtHashes(
-    db,
-    gold.map(({ name }) => goldTable(name)),
-  );
-  const changed = gold.filter((each) => built.get(goldTable(each.name)) !== goldHash(each));
-  if (changed.length === 0 || !(await readSilverState(db, pipeline.name))) return false;
-  if (changed.some(({ name }) => !waiting.includes(goldTable(name)))) return true;
-
-  await using session = await openDuckDb({ threads: 1 });
-  const awaited = new Map((await registeredModels(db)).map(({ table, reads }) => [table, reads.join()]));
-  const nodes = await goldGraph(session.connection, [{ ...pipeline, gold: changed }]);
-  return nodes.some(({ model }) => awaited.get(model.table) !== model.reads.toSorted().join());
-};
-
-/** An input table such as `gold.envelopes` changes every few seconds, so a permanent worker pauses between refreshes. */
-const refreshEveryMs = 5 * 60_000;
-
-/**
- * Finds the pipelines with a gold table that a commit has marked stale, once for those marks. For a pass, it also finds
- * those whose last refresh failed, that have run or changed since, or that have a new check.
- */
-export const dueGold = (deps: DueDeps): Finder<{ pipeline: string }> => {
-  const { db, clock, ignoresPauses, appliesChangedDefinitions } = deps;
-  const found = new Map<string, { readonly marks: string; readonly at: number }>();
+/** Finds the pipelines whose checks or freshness are due. A check may compare gold with silver, so it waits for stale gold. */
+export const pipelinesToCheck = (deps: DueDeps): Finder<{ pipeline: string }> => {
+  const { db, ignoresPauses, appliesChangedDefinitions } = deps;
+  const found = new Map<string, number | undefined>();
 
   return async function* () {
     const stale = await staleModels(db);
-    const waiting = await waitingModels(db);
-    for (const table of waiting) stale.delete(table);
-    if (stale.size === 0 && !ignoresPauses && !appliesChangedDefinitions) return;
-
-    const failing = ignoresPauses ? await failingSubjects(db, goldRefreshKind) : [];
-    const isEdited = async (pipeline: Pipeline): Promise<boolean> =>
-      (await isGoldChanged(db, pipeline, waiting)) ||
-      ((await hasNewChecks(db, pipeline)) && (await readSilverState(db, pipeline.name)) !== undefined);
-    const isUnfinished = async (pipeline: Pipeline): Promise<boolean> =>
-      failing.includes(pipeline.name) || hasRunSinceGold(db, pipeline);
+    for (const table of await waitingModels(db)) stale.delete(table);
+    const failing = await failingSubjects(db, checksKind);
 
     for (const { pipeline } of (await scheduledPipelines(deps)).listed) {
-      const marks = (pipeline.gold ?? []).flatMap(({ name }) => stale.get(goldTable(name)) ?? []).join();
-      const last = found.get(pipeline.name);
-      const now = clock().getTime();
-      if (last && (last.marks === marks || now - last.at < refreshEveryMs)) continue;
+      const { name, checks = [], freshness } = pipeline;
+      const gold = (pipeline.gold ?? []).map((each) => goldTable(each.name));
+      const hasFailed = failing.includes(name);
+      const measuresGold = freshness?.tables?.some(({ table }) => gold.includes(table));
+      const isReady =
+        (hasFailed || measuresGold || checks.length > 0) && !gold.some((table) => stale.has(table));
+      if (!isReady || !(await readSilverState(db, name))) continue;
+
+      const changedAt = await changedSinceChecks(db, name, gold);
+      const hasChanged = changedAt !== undefined && found.get(name) !== changedAt;
+      found.set(name, changedAt);
 
       const isDue =
-        marks !== '' ||
-        (ignoresPauses && (await isUnfinished(pipeline))) ||
-        (appliesChangedDefinitions && (await isEdited(pipeline)));
-      if (isDue) {
-        yield { input: { pipeline: pipeline.name } };
-        found.set(pipeline.name, { marks, at: now });
-      }
+        (hasFailed && (ignoresPauses || hasChanged)) ||
+        (hasChanged && (measuresGold || (await dueChecks(db, pipeline)).length > 0)) ||
+        (appliesChangedDefinitions && (await hasNewChecks(db, pipeline)));
+      if (isDue) yield { input: { pipeline: name } };
     }
   };
 };
 
-/** Names the stored days that an edit has outdated, with the command that reloads them. Each edit is reported once. */
+/** Names the stored days that an edit has outdated, with the command that reloads them. */
 export const outdatedNotices = async (deps: DueDeps): Promise<string[]> => {
   const { db, env = {}, missingAddress } = deps;
   const notices: string[] = [];
 
   for (const { pipeline } of (await scheduledPipelines(deps)).listed) {
-    const notice = missingAddress?.(pipeline) ? undefined : await newlyOutdated({ pool: db, env }, pipeline);
+    const notice = missingAddress?.(pipeline)
+      ? undefined
+      : await awaitedDecision({ pool: db, env }, pipeline);
     if (notice !== undefined) {
       notices.push(`pipeline ${pipeline.name}: ${notice}`);
     }
@@ -221,4 +198,13 @@ export const notYetDue = async (deps: DueDeps): Promise<string[]> => {
     );
   }
   return notices;
+};
+
+/** Whether a worker has the installation's pipelines: its folder or, if there is none, a registered file or a configured built-in. */
+export const hasPipelines = async (deps: DueDeps): Promise<boolean> => {
+  if (deps.folder !== undefined) return true;
+  if (await lacksFolder(deps)) return false;
+
+  const { listed } = await scheduledPipelines(deps);
+  return listed.some(({ pipeline, own }) => own || isConfigured(deps, pipeline, listed));
 };

@@ -1,12 +1,20 @@
 import type { Pool } from 'pg';
-import { builtHashes, completeLineage, findTable, hasLineage, type Lake, markModel } from '../lake/lake.ts';
+import {
+  builtHashes,
+  completeLineage,
+  findTable,
+  hasLineage,
+  isRedefined,
+  type Lake,
+  markModel,
+  transformOwner,
+} from '../lake/lake.ts';
 import { openDuckDb } from '../platform/duckdb/session.ts';
 import { runLeaseFor } from '../platform/jobs/run-lease.ts';
 import { LeaseHeldError, withLease } from '../platform/ledger/leases.ts';
-import { goldQueryHash } from './definition/code-hash.ts';
 import type { Gold, Pipeline } from './definition/declaration.ts';
+import { goldHash } from './definition/fingerprints.ts';
 import { goldTable } from './gold/gold.ts';
-import { goldKind } from './runs.ts';
 import { describeEarlierSource } from './schema/silver-tables.ts';
 
 type Deps = { readonly lake: Lake; readonly pool: Pool };
@@ -22,7 +30,7 @@ export const completeEarlierTables = async (deps: Deps, pipelines: readonly Pipe
     const table = await findTable(deps.lake, goldTable(gold.name));
     if (!table || hasLineage(table)) continue;
 
-    const lease = runLeaseFor({ pool: deps.pool }, goldKind, gold.name, 'gold');
+    const lease = runLeaseFor({ pool: deps.pool }, transformOwner, goldTable(gold.name));
     await withLease(lease, () => traceGold(deps, gold)).catch((error: unknown) => {
       // The build that holds the lease records the lineage.
       if (!(error instanceof LeaseHeldError)) throw error;
@@ -37,7 +45,8 @@ const traceGold = async ({ lake, pool }: Deps, gold: Gold): Promise<void> => {
 
   await using session = await openDuckDb({ threads: 1 });
   const isTraced =
-    built?.startsWith(goldQueryHash(gold)) === true &&
+    built !== undefined &&
+    !isRedefined({ hash: goldHash(gold) }, built) &&
     (await completeLineage({ lake, connection: session.connection }, { table, sql: gold.sql }));
   if (!isTraced) await markModel(pool, table);
 };

@@ -2,10 +2,11 @@ import { expect, it } from 'vitest';
 import type { EditEffect } from '../shared/edit-effect.ts';
 import { pgLogicalSource } from './cdc/pg-logical.ts';
 import { tableSource } from './database/database-source.ts';
-import { checkHash, layoutHash, silverHash } from './definition/code-hash.ts';
+import { secret } from './define.ts';
 import { csvFile } from './definition/csv-file.ts';
 import type { Pipeline } from './definition/declaration.ts';
-import { addressHash, declaredStart, requestHash } from './definition/request-hash.ts';
+import { addressHash, declaredStart } from './definition/fetched-as.ts';
+import { checkHash, layoutHash, requestHash, silverHash } from './definition/fingerprints.ts';
 import * as effects from './edit-effects.ts';
 import { isRedefined } from './runs.ts';
 
@@ -104,4 +105,32 @@ it('an edit of any field of a check but its severity makes it a new check', () =
   });
 
   expect(unchanged).toEqual(['severity']);
+});
+
+it.each<[string, Fields, Fields, boolean]>([
+  [
+    'a header that selects data',
+    { headers: { 'x-tenant-key': 'a' } },
+    { headers: { 'x-tenant-key': 'b' } },
+    true,
+  ],
+  ['a secret header', { headers: { 'x-key': secret('A') } }, { headers: { 'x-key': secret('B') } }, false],
+  [
+    'standard headers',
+    {},
+    { headers: { Authorization: 'x', Date: 'x', 'X-Request-Id': 'x', traceparent: 'x' } },
+    false,
+  ],
+  ['a secret in the body', { jsonBody: { key: secret('A') } }, { jsonBody: { key: secret('B') } }, false],
+  ['a member named secret', { jsonBody: { a: { secret: 'A' } } }, { jsonBody: { a: { secret: 'B' } } }, true],
+  [
+    'the page size',
+    { pagination: { kind: 'page', size: 10 } },
+    { pagination: { kind: 'page', size: 20 } },
+    false,
+  ],
+])('an edit of %s', (_, before, after, outdates) => {
+  const cost = costOf(kinds.httpSourceEffects(before), kinds.httpSourceEffects(after));
+
+  expect(cost).toBe(outdates ? 'reload' : 'no rows change');
 });

@@ -18,7 +18,7 @@ import { openPoll, queuesOf, workOnRuns } from '../platform/jobs/work.ts';
 import { acquireLease, releaseLease } from '../platform/ledger/leases.ts';
 import { silentLog } from '../platform/log.ts';
 import { transaction } from '../platform/postgres/pool.ts';
-import { goldRun, pipelineRun } from './jobs.ts';
+import { pipelineRun } from './jobs.ts';
 
 // This test starts real child processes, as workers do. One server acts as both the pipeline's API and
 // ServiceNow.
@@ -53,14 +53,13 @@ beforeAll(async () => {
   Object.assign(process.env, { DATABASE_URL: database.url, LASTRO_PIPELINES: home });
   jobs = await openJobs({
     url: database.url,
-    queues: queuesOf([pipelineRun, goldRun]),
+    queues: queuesOf([pipelineRun]),
     works: true,
     log: silentLog(),
   });
   const runLastro = openRunLastro({ home, stopping: new AbortController().signal });
   const deps = { jobs, db: database.pool, log: silentLog(), runLastro, serviceNow: { url, token: 'x' } };
   await workOnRuns(deps, pipelineRun);
-  await workOnRuns(deps, goldRun);
 });
 
 afterAll(async () => {
@@ -79,7 +78,7 @@ const runs = async (): Promise<string[]> =>
     [kind, subject, state, trigger].join(' '),
   );
 
-it('defers a run while another holder has the pipeline lease, then runs it and refreshes gold in a separate run', async () => {
+it('defers a run while another holder has the pipeline lease, and then runs it', async () => {
   const lease = { name: 'pipeline/contas', holder: 'somebody', ttlMs: 60_000 };
   const taken = await acquireLease(database.pool, lease);
   await start();
@@ -92,9 +91,10 @@ it('defers a run while another holder has the pipeline lease, then runs it and r
   });
   if (taken.acquired) await releaseLease(database.pool, taken.lease);
   await database.pool.query(`UPDATE pgboss.job SET start_after = now() WHERE name = 'pipeline'`);
-  await expect
-    .poll(runs, { timeout: 60_000 })
-    .toEqual(['gold total done schedule', 'pipeline contas done schedule']);
+  await expect.poll(runs, { timeout: 60_000 }).toEqual(['pipeline contas done schedule']);
+  const env = { LASTRO_HOME: home, LASTRO_PIPELINES: home };
+  await runCommandLine(env, async () => database.pool, ['transform', 'run', 'gold.total']);
+  expect(await runs()).toContain('transform gold.total done terminal');
   expect(incidents).toEqual([]);
 });
 

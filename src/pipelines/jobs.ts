@@ -1,18 +1,17 @@
 import { z } from 'zod';
 import type { ConfiguredLake } from '../lake/lake.ts';
 import type { RunWorkDeps } from '../platform/jobs/perform.ts';
-import { enqueueRun } from '../platform/jobs/run-kinds.ts';
 import { type Chore, type Poll, roleNeeds, type WithRole, type WorkKind } from '../platform/jobs/work.ts';
 import type { Metrics } from '../platform/metrics.ts';
-import { isConfigured, pipelinesInUse } from './built-in-use.ts';
+import { pipelinesInUse } from './built-in-use.ts';
 import { cadenceNames } from './definition/windows.ts';
-import { type DueDeps, dueGold, duePipelines, outdatedNotices } from './due-runs.ts';
+import { type DueDeps, duePipelines, hasPipelines, outdatedNotices, pipelinesToCheck } from './due-runs.ts';
 import { completeEarlierTables } from './earlier-tables.ts';
 import { type AlertDeps, alertOn } from './monitoring/alerts.ts';
 import { watchPipelines } from './monitoring/metrics.ts';
 import { type Catalogue, scheduledPipelines } from './registry.ts';
 import { claimTables } from './run.ts';
-import { goldRefreshKind, pipelineAssist, pipelineKind } from './runs.ts';
+import { checksKind, pipelineAssist, pipelineKind } from './runs.ts';
 import { lacksFolder, recordFolder } from './worker-folder.ts';
 
 const often = { retryLimit: 3, retryDelaySeconds: 30, retryDelayMaxSeconds: 300, expireInSeconds: 600 };
@@ -37,7 +36,7 @@ const pipelineInput = z.strictObject({
   rebuild: z.boolean().optional(),
 });
 
-/** Loads a pipeline's due windows into bronze and silver. Gold is refreshed in a separate run. */
+/** Loads a pipeline's due windows into bronze and silver. Its gold tables are transforms. */
 export const pipelineRun: WorkKind<z.output<typeof pipelineInput>, PipelineWorkDeps> = {
   name: pipelineKind,
   role: 'data',
@@ -63,24 +62,23 @@ export const pipelineRun: WorkKind<z.output<typeof pipelineInput>, PipelineWorkD
   prepare: (deps) => preparePipelines(deps),
   due: duePipelines,
   concurrency: ({ concurrency }) => concurrency,
-  onDone: (tx, jobs, { pipeline }) => enqueueRun(jobs, tx, goldRun, { pipeline }),
 };
 
-/** Refreshes the gold tables that depend on a pipeline. Each table has its own lease and run record. */
-export const goldRun: WorkKind<{ pipeline: string }, PipelineWorkDeps> = {
-  name: goldRefreshKind,
+/** Runs the checks that no merge has covered, and measures the freshness of the pipeline's tables. */
+export const checksRun: WorkKind<{ pipeline: string }, PipelineWorkDeps> = {
+  name: checksKind,
   role: 'data',
   input: z.strictObject({ pipeline: z.string() }),
   subject: ({ pipeline }) => pipeline,
-  command: ({ pipeline }) => ['pipeline', 'run', pipeline, '--layer', 'gold', '--json'],
-  failure: (pipeline) => `Gold of pipeline ${pipeline} failed`,
+  command: ({ pipeline }) => ['pipeline', 'run', pipeline, '--layer', 'checks', '--json'],
+  failure: (pipeline) => `Gold or checks of pipeline ${pipeline} failed`,
   docs,
   retry: { retryLimit: 4 },
   ordered: true,
   warm: true,
   needs,
   poll,
-  due: dueGold,
+  due: pipelinesToCheck,
 };
 
 export const pipelineAssistRun = { ...pipelineAssist, needs };
@@ -110,15 +108,6 @@ const preparePipelines = async (deps: PipelineWorkDeps): Promise<void> => {
     const { listed, broken } = await scheduledPipelines(deps);
     return { listed: await pipelinesInUse(deps, listed), broken };
   });
-};
-
-/** Whether a worker has the installation's pipelines: its folder or, if there is none, a registered file or a configured built-in. */
-const hasPipelines = async (deps: PipelineWorkDeps): Promise<boolean> => {
-  if (deps.folder !== undefined) return true;
-  if (await lacksFolder(deps)) return false;
-
-  const { listed } = await scheduledPipelines(deps);
-  return listed.some(({ pipeline, own }) => own || isConfigured(deps, pipeline, listed));
 };
 
 const completeTables = async (

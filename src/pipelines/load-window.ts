@@ -10,7 +10,7 @@ import { plainCount } from '../shared/wording/counted.ts';
 import { type CaptureRequest, captureWindow } from './capture/capture-window.ts';
 import { isReplacedColumn } from './compare/replaced-column.ts';
 import type { Pipeline } from './definition/declaration.ts';
-import { fetchedAs } from './definition/request-hash.ts';
+import { fetchedAs } from './definition/fetched-as.ts';
 import { type CadenceName, returnsChanges } from './definition/windows.ts';
 import type { DueWindow } from './due-windows.ts';
 import { PipelineError } from './errors.ts';

@@ -14,7 +14,7 @@
     pipeline_sets: { kept: progress watermark, plain: set_id pipeline source state merged_by indexed_as fetched_as replaced_by }
     pipeline_deletions: { plain: set_id capture_id }
     pipeline_captures: { kept: slice, plain: capture_id pipeline set_id request_hash body_hash refused file same_as }
-    pipeline_silver: { plain: pipeline code_hash layout_hash address_hash compared_request }
+    pipeline_silver: { plain: pipeline code_hash layout_hash address_hash }
     pipeline_checks: { redacted: shown, plain: pipeline check_hash check_name outcome }
     pipeline_replays: { plain: quarantine_id pipeline run_id }
     pipeline_freshness: { kept: part, plain: table_name measure snapshot_id }

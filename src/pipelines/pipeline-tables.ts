@@ -1,9 +1,9 @@
 import { dirname, parse } from 'node:path';
+import { transformOwner } from '../lake/lake.ts';
 import type { BrokenFile } from '../platform/cli/declared-files.ts';
 import type { Db } from '../platform/postgres/pool.ts';
-import { goldTable } from './gold/gold.ts';
 import type { Catalogue } from './registry.ts';
-import { goldKind, pipelineKind } from './runs.ts';
+import { pipelineKind } from './runs.ts';
 import { silverTable } from './schema/silver-tables.ts';
 
 /** The tables that a pipeline may write besides gold, silver first. */
@@ -21,7 +21,7 @@ const builtFromBrokenFiles = async (db: Db, broken: readonly BrokenFile[]): Prom
   const { rows } = await db.query<Built & { file: string }>(
     `SELECT DISTINCT kind, subject, details ->> 'file' AS file FROM runs
      WHERE kind = ANY ($1) AND state = 'done' AND details ->> 'file' IS NOT NULL`,
-    [[pipelineKind, goldKind]],
+    [[pipelineKind, transformOwner]],
   );
   const isBroken = (file: string): boolean =>
     broken.some((each) => parse(each.file).name === parse(file).name || each.file === dirname(file));
@@ -31,7 +31,7 @@ const builtFromBrokenFiles = async (db: Db, broken: readonly BrokenFile[]): Prom
 
 export const tablesOfBrokenFiles = async (db: Db, broken: readonly BrokenFile[]): Promise<string[]> =>
   (await builtFromBrokenFiles(db, broken)).flatMap(({ kind, subject }) =>
-    kind === goldKind ? [goldTable(subject)] : pipelineTables(subject),
+    kind === transformOwner ? [subject] : pipelineTables(subject),
   );
 
 /** The pipelines that have run, and that no worker runs now because their file does not load. */

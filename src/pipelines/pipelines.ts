@@ -1,7 +1,8 @@
 export { captureIndex } from './capture/erased-captures.ts';
 export { definePipeline, pipelineKit, secret } from './define.ts';
-export { goldHash, goldQueryHash } from './definition/code-hash.ts';
 export type { Pipeline, PipelineDeclaration } from './definition/declaration.ts';
+export { isPipelineName } from './definition/declaration-schema.ts';
+export { goldHash } from './definition/fingerprints.ts';
 export { missingAddressOf, missingRealAddress } from './definition/sandbox-sources.ts';
 export { openCommandDeps } from './dependencies.ts';
 export {
@@ -12,18 +13,20 @@ export {
   slotsOf,
   storedPipeline,
 } from './dropping.ts';
-export { notYetDue, outdatedNotices } from './due-runs.ts';
+export { type DueDeps as PipelineDueDeps, hasPipelines, notYetDue, outdatedNotices } from './due-runs.ts';
 export { draftResponses, type GivenResponse } from './given-responses.ts';
-export { goldTable, refreshGold } from './gold/gold.ts';
-export { type GoldNode, goldGraph } from './gold/gold-graph.ts';
+export { goldDefinitions, goldOwner, goldTable } from './gold/gold.ts';
+export { goldOutcome } from './gold/refresh.ts';
 export { impersonalTables } from './impersonal-tables.ts';
 export type { DerivedTable } from './lineage/pipeline-lineage.ts';
+export { sendLineage } from './lineage/send-lineage.ts';
 export { type PipelineHealth, pipelineHealth } from './monitoring/health.ts';
-export { findOutdated } from './outdated/outdated.ts';
+export { awaitedDecision, findOutdated, outdatedTables } from './outdated/outdated.ts';
 export { pipelineTables, skippedPipelines, tablesOfBrokenFiles } from './pipeline-tables.ts';
 export { failingRowsTable } from './quality/quality-tables.ts';
 export { loadPipelines } from './registry.ts';
-export { isModelChanged } from './runs.ts';
+export { refuseRename, renamePipeline } from './renaming.ts';
+export { isModelChanged, loadedPipelines } from './runs.ts';
 export { keptMasks } from './schema/personal-fields.ts';
 export { silverTable, trackColumns } from './schema/silver-tables.ts';
 export { probeKinesisStream, workOnStreams } from './streams/work.ts';

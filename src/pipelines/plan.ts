@@ -1,6 +1,7 @@
 import {
   builtHashes,
   type Draft,
+  downstream,
   draftModel,
   findTable,
   loadTable,
@@ -12,16 +13,18 @@ import {
   placeModel,
   scan,
   sourceTables,
+  type Transform,
+  type TransformNode,
 } from '../lake/lake.ts';
 import type { DuckSession } from '../platform/duckdb/session.ts';
 import type { Db } from '../platform/postgres/pool.ts';
-import { goldHash } from './definition/code-hash.ts';
 import type { Pipeline } from './definition/declaration.ts';
+import { goldHash } from './definition/fingerprints.ts';
 import { isoWindow, requestsOf } from './definition/windows.ts';
 import { dueWindows } from './due-windows.ts';
 import { allSets, type CaptureSet } from './extract/capture-sets.ts';
-import { goldTable } from './gold/gold.ts';
-import { dependentsOf, type GoldNode, goldGraph, requireGold } from './gold/gold-graph.ts';
+import { goldTable, requireGold } from './gold/gold.ts';
+import { goldGraph, goldName } from './gold/refresh.ts';
 import { findOutdated, isListOutdated } from './outdated/outdated.ts';
 import type { RunOptions } from './run.ts';
 import { isModelChanged } from './runs.ts';
@@ -58,10 +61,10 @@ export const planPipeline = (
     }));
     const calls = windows.reduce((sum, window) => sum + window.calls, 0);
     const expectedPages = Math.ceil(calls * (await pagesARequest(deps, pipeline)));
-    const graph = await goldGraph(session.connection, deps.pipelines);
+    const graph = await goldGraph(deps, session);
     requireGold(graph, pipeline);
-    const own = graph.filter(({ owner }) => owner === pipeline.name);
-    const goldChanged = await changedGold(deps.pool, { gold: own.map(({ gold }) => gold) });
+    const own = graph.flatMap((node) => (node.pipeline === pipeline.name && node.transform) || []);
+    const goldChanged = await changedGold(deps.pool, pipeline);
     const changed = rebuild === true || (await isModelChanged(deps.pool, pipeline));
     const sets = changed ? await allSets(deps.pool, pipeline.name) : undefined;
     return {
@@ -100,7 +103,7 @@ export const changedGold = async (db: Db, { gold = [] }: Pick<Pipeline, 'gold'>)
 
 const placeGold = async (
   deps: PipelineDeps & { session: DuckSession },
-  nodes: readonly GoldNode[],
+  nodes: readonly Transform[],
 ): Promise<(Placement & { table: string })[]> => {
   const placed = await Array.fromAsync(nodes, async ({ model }) => {
     const placement = await placeModel(deps, model);
@@ -120,7 +123,7 @@ export type EngineComparison = { table: string; engine: string } & (
 
 const compareEngines = async (
   deps: PipelineDeps & { session: DuckSession },
-  nodes: readonly GoldNode[],
+  nodes: readonly Transform[],
 ): Promise<EngineComparison[]> => {
   const engine = deps.lake.cluster?.name;
   if (engine === undefined || !(await mayUseCluster(deps))) return [];
@@ -159,7 +162,7 @@ const modelChanges = async (
   deps: PipelineDeps,
   session: DuckSession,
   pipeline: Pipeline,
-  graph: readonly GoldNode[],
+  graph: readonly TransformNode[],
   /** `sets`: the extractions in bronze (capture sets) to rebuild silver from, if its definition changed. */
   { sets, goldChanged }: { sets: readonly CaptureSet[] | undefined; goldChanged: readonly string[] },
 ): Promise<{ table: string; difference: Difference }[]> => {
@@ -176,10 +179,11 @@ const modelChanges = async (
     });
   }
 
-  const followers = sets ? dependentsOf(graph, silver) : [];
-  for (const { model } of graph.filter(
-    (node) => followers.includes(node) || goldChanged.includes(node.name),
-  )) {
+  const followers = sets ? downstream(graph, ({ model }) => model.reads.includes(silver)) : [];
+  const affected = graph.filter(
+    (node) => followers.includes(node) || goldChanged.includes(goldName(node.table)),
+  );
+  for (const { model } of affected.flatMap(({ transform }) => transform ?? [])) {
     if (!(await sourceTables(draft, model))) continue;
 
     // This plan shows the rows even if a test would refuse them. `lastro plan` runs the tests.

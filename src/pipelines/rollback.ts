@@ -17,7 +17,7 @@ import { allIntervals, newestEnd } from '../platform/ledger/queries.ts';
 import type { Tx } from '../platform/postgres/pool.ts';
 import type { Pipeline } from './definition/declaration.ts';
 import { type CadenceName, isoWindow, lookbackOf } from './definition/windows.ts';
-import { refreshDependentGold } from './gold/refresh-all.ts';
+import { refreshDependentGold } from './gold/refresh.ts';
 import { rebuildSilver, recordFreshness, underLease } from './run.ts';
 import { doneRuns, type RunSnapshots, writeSilverState } from './runs.ts';
 import { historyTable, quarantineTable, silverTable } from './schema/silver-tables.ts';

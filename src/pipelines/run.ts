@@ -1,6 +1,7 @@
 import {
   claimModelTable,
   findTable,
+  markStale,
   readersProperty,
   requireLineage,
   requireTransactions,
@@ -18,8 +19,8 @@ import type { CadenceName } from './definition/windows.ts';
 import { runDueChecks } from './due-checks.ts';
 import { type DueWindow, dueWindows } from './due-windows.ts';
 import { waitingSets } from './extract/capture-sets.ts';
-import { type GoldOutcome, goldModel } from './gold/gold.ts';
-import { type GoldFailure, refreshDependentGold } from './gold/refresh-all.ts';
+import { goldTransform } from './gold/gold.ts';
+import { type GoldFailure, type GoldOutcome, refreshDependentGold } from './gold/refresh.ts';
 import { type LeasedPipeline, loadWindow, type WindowOutcome } from './load-window.ts';
 import { findLostKeys, type LostKeys } from './lost-keys.ts';
 import { abandonedWindows, describeMissing } from './missing-windows.ts';
@@ -27,11 +28,26 @@ import { measureFreshness } from './monitoring/freshness.ts';
 import { type Outdated, outdatedSets, recordDefinition } from './outdated/outdated.ts';
 import { markReplaced, removeOutdatedRows } from './outdated/reload.ts';
 import { forgetSourceChecks } from './quality/outcomes.ts';
-import { hasNewLayout, isModelChanged, newRun, pipelineKind, recordLayout, runDetails } from './runs.ts';
-import { applyLayout, claimSilver, silverTable } from './schema/silver-tables.ts';
+import { refuseRename } from './renaming.ts';
+import {
+  hasNewLayout,
+  hasNewOrder,
+  isModelChanged,
+  newRun,
+  pipelineKind,
+  readSilverState,
+  recordLayout,
+  runDetails,
+} from './runs.ts';
+import { applyLayout, claimSilver, historyTable, silverTable } from './schema/silver-tables.ts';
 import { type LazySession, withLazySession } from './session.ts';
 import { mergeSilver } from './transform/transform.ts';
 import type { PipelineDeps } from './types.ts';
+
+export const layers = ['silver', 'gold', 'checks'] as const;
+export type Layer = (typeof layers)[number];
+
+export const loadsSilver = (layer: Layer | undefined): boolean => layer === undefined || layer === 'silver';
 
 export type RunOptions = {
   readonly cadence?: CadenceName | undefined;
@@ -48,8 +64,8 @@ export type RunOptions = {
    * removes those that only outdated windows returned.
    */
   readonly lostKeys?: 'report' | 'remove' | 'outdated' | undefined;
-  /** `silver` stops after silver; `gold` only refreshes stale gold tables. Default: all layers. */
-  readonly layer?: 'silver' | 'gold' | undefined;
+  /** `silver` stops after silver; `gold` begins with the gold tables; `checks` only runs the due checks. Default: all. */
+  readonly layer?: Layer | undefined;
   /** Rebuilds silver and the pipeline's gold tables even if nothing changed. */
   readonly rebuild?: boolean | undefined;
   readonly signal: AbortSignal;
@@ -90,22 +106,26 @@ export const runPipeline = (
   withLazySession(deps, async (session) => {
     const { layer, signal } = options;
     const run = { deps, pipeline, session };
+    await refuseRename(deps, pipeline);
     const changedReaders = await claimTables(deps, pipeline);
-    if (layer !== 'gold') await applyWithoutRebuild(deps, pipeline);
-    if (options.refill && layer !== 'gold')
+    if (loadsSilver(layer)) await applyWithoutRebuild(deps, pipeline);
+    if (options.refill && loadsSilver(layer))
       await letIn(deps.pool, { pipeline: pipeline.name, source: options.cadence });
     const { windows, lost }: Loaded =
-      layer === 'gold' || !(await hasWork(run, options))
+      !loadsSilver(layer) || !(await hasWork(run, options))
         ? { windows: [] }
         : await underLease(deps, pipeline, signal, (held) => loadSilver({ ...run, ...held }, options));
     await deps.failpoint?.('between-layers');
     const refreshed =
-      layer === 'silver' ? undefined : await refreshDependentGold(deps, session, pipeline, options);
+      layer === 'silver' || layer === 'checks'
+        ? undefined
+        : await refreshDependentGold(deps, session, pipeline, options);
     const gold = refreshed?.gold ?? [];
-    if (windows.length > 0 || gold.length > 0) await recordFreshness(deps, session, pipeline, gold);
+    if (windows.length > 0 || gold.length > 0 || layer === 'checks')
+      await recordFreshness(deps, session, pipeline, gold);
     if (refreshed?.ownError) throw refreshed.ownError;
 
-    const own = refreshed && (await runDueChecks(deps, session, pipeline, signal));
+    const own = layer === 'silver' ? undefined : await runDueChecks(deps, session, pipeline, signal);
     if (own?.isCorrectable && layer === undefined && options.windows === undefined) {
       const corrected = await readWholeTable(deps, pipeline, signal);
       return {
@@ -147,7 +167,13 @@ const applyWithoutRebuild = async (deps: PipelineDeps, pipeline: Pipeline): Prom
 
   if (await hasNewLayout(deps.pool, pipeline)) {
     await applyLayout(deps.lake, pipeline);
-    await recordLayout(deps.pool, pipeline);
+    await transaction(deps.pool, async (tx) => {
+      if (hasNewOrder(await readSilverState(tx, pipeline.name), pipeline)) {
+        await markStale(tx, silverTable(pipeline.name), 'all');
+        await markStale(tx, historyTable(pipeline.name), 'all');
+      }
+      await recordLayout(tx, pipeline);
+    });
   }
 };
 
@@ -187,7 +213,7 @@ export const claimTables = async (
 
   await claimSilver(deps.lake, pipeline);
   for (const gold of pipeline.gold ?? []) {
-    const model = goldModel(pipeline, gold, []);
+    const { model } = goldTransform(pipeline, gold);
     await requireLineage(deps.pool, await claimModelTable(deps, model));
   }
 

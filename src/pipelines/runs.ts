@@ -2,16 +2,15 @@ import { assistKind } from '../platform/jobs/run-tasks.ts';
 import { listRuns } from '../platform/jobs/runs.ts';
 import type { Window } from '../platform/ledger/ledger.ts';
 import type { Db, Tx } from '../platform/postgres/pool.ts';
-import { definitionHash, layoutHash, silverHash } from './definition/code-hash.ts';
 import type { Pipeline } from './definition/declaration.ts';
+import { definitionHash, layoutHash, silverHash } from './definition/fingerprints.ts';
 import type { CadenceName } from './definition/windows.ts';
 import type { PipelineDeps } from './types.ts';
 
-/** Run kinds in the `runs` table: a pipeline run up to silver, and the refresh of a gold table. */
+/** The kind of a pipeline's runs up to silver. */
 export const pipelineKind = 'pipeline';
-export const goldKind = 'gold';
-/** A worker's refresh of all gold tables that depend on a pipeline. */
-export const goldRefreshKind = 'pipeline_gold';
+/** The kind of a worker's job that runs a pipeline's due checks, after its gold tables. */
+export const checksKind = 'pipeline_checks';
 
 /** The job in which another worker helps to parse a run's responses. */
 export const pipelineAssist = assistKind(pipelineKind, 'docs/data/pipelines.md');
@@ -134,8 +133,12 @@ export const hasNewLayout = async (db: Db, pipeline: Pipeline): Promise<boolean>
   );
 };
 
-export const recordLayout = async (db: Db, pipeline: Pipeline): Promise<void> => {
-  await db.query('UPDATE pipeline_silver SET layout_hash = $2 WHERE pipeline = $1', [
+/** Whether silver's columns are in another order than the definition's. A positional query then gives other rows. */
+export const hasNewOrder = (state: SilverState | undefined, pipeline: Pipeline): boolean =>
+  state?.layoutHash != null && state.layoutHash.split('.')[0] !== layoutHash(pipeline).split('.')[0];
+
+export const recordLayout = async (tx: Tx, pipeline: Pipeline): Promise<void> => {
+  await tx.query('UPDATE pipeline_silver SET layout_hash = $2 WHERE pipeline = $1', [
     pipeline.name,
     layoutHash(pipeline),
   ]);
@@ -150,3 +153,9 @@ export const writeSilverState = async (tx: Tx, pipeline: string, state: SilverSt
     [pipeline, state.codeHash, state.seenTo, state.changedTo, state.layoutHash],
   );
 };
+
+/** The pipelines that have built their silver table. */
+export const loadedPipelines = async (db: Db): Promise<string[]> =>
+  (await db.query<{ pipeline: string }>('SELECT pipeline FROM pipeline_silver')).rows.map(
+    (row) => row.pipeline,
+  );

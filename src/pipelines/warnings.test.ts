@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { pipelineKit } from './define.ts';
+import { requestHash } from './definition/fingerprints.ts';
 import type { PipelineInput } from './definition/input.ts';
-import { requestHash } from './definition/request-hash.ts';
 import { loadPipelines } from './registry.ts';
 import { pipelineWarnings } from './warnings.ts';
 
@@ -9,6 +9,8 @@ const { csvFile, definePipeline, pgCursorSource, pgLogicalSource } = pipelineKit
 const http = { kind: 'http', base: 'https://a.example', path: '/' } as const;
 const table = { urlFrom: 'URL', table: 'sales' };
 const states = [{ uf: 'SP' }, { uf: 'RJ' }];
+
+const harmless = ['no request or column uses nome', 'lookback has no effect'];
 
 /** Types are erased before a pipeline file runs, so it may have any option. */
 const untyped = <Options>(options: Options, more: object): Options => ({ ...options, ...more });
@@ -80,18 +82,26 @@ it.each<[Partial<PipelineInput>, string[]]>([
     },
     ['reads valor, which is not in silver.columns; did you mean valor_brl?', 'reads valor_blr'],
   ],
-])('an option without effect gets a warning (case %#)', (fields, expected) => {
-  const pipeline = definePipeline({
-    name: 'p',
-    about: 'x',
-    source: http,
-    windows: { full: true, every: 'day' },
-    silver: { columns: { id: { type: 'int' } }, key: ['id'] },
-    ...fields,
-  });
+])(
+  'an option that may change the rows is refused, and any other gets a warning (case %#)',
+  (fields, expected) => {
+    const define = () =>
+      definePipeline({
+        name: 'p',
+        about: 'x',
+        source: http,
+        windows: { full: true, every: 'day' },
+        silver: { columns: { id: { type: 'int' } }, key: ['id'] },
+        ...fields,
+      });
 
-  expect(pipelineWarnings(pipeline)).toEqual(expected.map((text) => expect.stringContaining(text)));
-});
+    if (expected.every((text) => harmless.includes(text))) {
+      expect(pipelineWarnings(define())).toEqual(expected.map((text) => expect.stringContaining(text)));
+    } else {
+      for (const text of expected) expect(define).toThrow(text);
+    }
+  },
+);
 
 it('the built-in pipelines have no warning', async () => {
   const { listed } = await loadPipelines(undefined);

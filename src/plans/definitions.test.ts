@@ -28,7 +28,7 @@ it("traces a pipeline's own table although other definitions cannot be read", as
 });
 
 it.each([
-  [{ 'files/domains/estornos.sql': '-- key: id\nSELEC id FROM events' }, 'estornos.sql: syntax error'],
+  [{ 'files/domains/estornos.sql': '-- key: id\nSELEC id FROM events' }, 'estornos.sql:2: syntax error'],
   [{ 'consolidations.yml': 'a.b: { source: x, cron: often }' }, 'a.b.cron: expected five fields'],
   [{ 'consolidations.yml': 'b: { source: x, cron: "* * * * *" }' }, 'expected namespace.name'],
 ])('`doctor --config-only` fails the declared consolidation in %j', async (files, message) => {

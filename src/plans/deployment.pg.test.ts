@@ -97,29 +97,15 @@ it("a backfill's dry run says first that an edited definition rebuilds all of si
   );
 });
 
-it("a pipeline's rollback names the SQL files that are now stale", async () => {
-  const { stdout } = await project.lastro(
-    'pipeline',
-    'rollback',
-    'vendas',
-    '--before',
-    await latestRun('pipeline'),
-  );
+it.each([
+  { kind: 'pipeline', command: ['pipeline', 'rollback', 'vendas', '--before'] },
+  { kind: 'consolidate', command: ['consolidate', 'rollback'] },
+])('the rollback of a $kind run refreshes the downstream SQL files', async ({ kind, command }) => {
+  const args = [...command, await latestRun(kind)];
+  const { stdout, stderr } = await runInFolder(project.config, args, { ...project.settings });
 
-  expect(stdout).toContain('Now stale: gold.painel. To refresh them, run `lastro transform run`.');
-});
-
-it("a consolidation's rollback refreshes its domains, and names their stale readers", async () => {
-  await project.lastro('transform', 'run');
-
-  const { stdout } = await project.lastro(
-    'consolidate',
-    'rollback',
-    await latestRun('consolidate'),
-    '--json',
-  );
-
-  expect(JSON.parse(stdout).stale).toEqual(['gold.painel']);
+  expect(stdout, stderr).toMatch(/^gold.painel: \d rows?/m);
+  expect(stdout).not.toContain('stale');
 });
 
 it('a declared consolidation supplies the options that the command leaves out', async () => {

@@ -18,7 +18,7 @@
       plain: hold_id kind person_ids archived_orders
     erasure_receipts: { kept: reference erased_by, plain: receipt_id person_ids hold_ids outcome }
     suppressions: { kept: reference ended_by, plain: suppression_id person_ids }
-    erased_records: { plain: batch_id suppression_id place treatment hashes }
+    erased_records: { plain: batch_id suppression_id place treatment hashes hashed_in }
     erasure_returns: { plain: return_id suppression_id place outcome deferrals }
     erased_codes: { plain: code_id suppression_id target hash ownership }
     open_codes: { kept: code, plain: owner_id target }

@@ -1,7 +1,7 @@
 import { nearest } from './edit-distance.ts';
 
 /**
- * Returns a warning for each option that a definition's helper does not read.
+ * Returns a sentence for each option that a definition's helper does not read.
  * @param synonyms what other tools call an option, each with its name here
  */
 export const unknownOptions = (

@@ -4,6 +4,7 @@ import { jsonOption } from '../platform/cli/json-option.ts';
 import type { DeleteFlags } from './commands/delete.ts';
 import type { DropFlags } from './commands/drop.ts';
 import type { PipelineDropFlags } from './commands/drop-pipeline.ts';
+import type { RenameFlags } from './commands/rename.ts';
 
 const tableArgument = ['<name>', 'table name, as namespace.table'] as const;
 
@@ -81,5 +82,22 @@ export const registerPipelineDrop: RegisterCommands = (program, context) => {
     )
     .action(async (name: string, flags: PipelineDropFlags) =>
       (await import('./commands/drop-pipeline.ts')).dropPipelineCommand(context, name, flags),
+    );
+};
+
+/** `lastro rename` */
+export const registerRename: RegisterCommands = (program, context) => {
+  effect(program.command('rename'), 'writes')
+    .description("move a pipeline's or a consolidation's tables, history and records to a new name")
+    .argument('<old>', "the pipeline's name, or the consolidation's table")
+    .argument('<new>', 'the name that its definition has now')
+    .option('--dry-run', 'list the tables, without changing anything')
+    .option(...jsonOption)
+    .addHelpText(
+      'after',
+      '\nExamples:\n  lastro rename vendas pedidos\n  lastro rename kconnect.events kconnect.eventos',
+    )
+    .action(async (from: string, to: string, flags: RenameFlags) =>
+      (await import('./commands/rename.ts')).renameCommand(context, from, to, flags),
     );
 };

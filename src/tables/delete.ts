@@ -10,7 +10,10 @@ import {
   type ScanPlan,
   sampleRows,
   type TextRow,
+  tablesBeforeZone,
+  zoneChoice,
 } from '../lake/lake.ts';
+import { inTimeZone } from '../platform/duckdb/session.ts';
 import { ExpectedError } from '../platform/errors.ts';
 import { type Followers, followersOf } from '../publish/publish.ts';
 import { maskText } from '../shared/mask.ts';
@@ -64,16 +67,26 @@ export const deleteWhere = async (deps: LakeDeps, request: DeleteRequest): Promi
   const { lake, pool, session } = deps;
   const { table: name, where, signal } = request;
   const whole = await planFiles(lake, await requireDeletable(lake, name));
-  const condition = await parseCondition(session, whole, where);
+  const condition = await parseCondition(session, whole, where, lake.zone?.name);
+  const inZone = <T>(work: () => Promise<T>): Promise<T> =>
+    inTimeZone(session.connection, condition.timeZone, work);
+  if (condition.timeZone && !lake.zone?.isStated && (await tablesBeforeZone(pool, [name])).length > 0) {
+    throw new ExpectedError(
+      `the condition depends on the time zone, so nothing was deleted. It needs times with an offset, or ${zoneChoice}`,
+      1,
+    );
+  }
 
   const plan = await planFiles(lake, whole.table, { filter: condition.filter });
   const graph = await readLinkGraph(deps);
   const governed = graph.tables.get(name);
   const isRetained = governed ? await retainedRowsSql(deps, graph, governed, lake.clock()) : 'false';
   const conditions = [condition.sql, `${condition.sql} AND ${isRetained}`];
-  const [rows = 0, retained = 0] = await countRows(deps, plan, conditions).catch((error: unknown) => {
-    throw conditionError(error, where);
-  });
+  const [rows = 0, retained = 0] = await inZone(() => countRows(deps, plan, conditions)).catch(
+    (error: unknown) => {
+      throw conditionError(error, where);
+    },
+  );
   const rowsBefore = await countAll(deps, whole);
   const counted = {
     runId: null,
@@ -86,7 +99,7 @@ export const deleteWhere = async (deps: LakeDeps, request: DeleteRequest): Promi
   };
 
   if (request.dryRun)
-    return { ...counted, preview: await sampleRows(deps, plan, condition.sql, previewRows) };
+    return { ...counted, preview: await inZone(() => sampleRows(deps, plan, condition.sql, previewRows)) };
   if (rows === 0) return counted;
   if (rows === rowsBefore && !request.force)
     throw new ExpectedError(

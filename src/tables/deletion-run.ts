@@ -60,7 +60,7 @@ const stageAndCommit = async (
 
   for (const { table, condition } of await deletion.targets()) {
     const plan = await planFiles(deps.lake, table, { filter: condition.filter });
-    const { rows, ...files } = await stageRemoval(deps, plan, condition.sql, signal);
+    const { rows, ...files } = await stageRemoval(deps, plan, condition.sql, signal, condition.timeZone);
     counts[formatTableName(table.name) === deletion.table ? 'rows' : 'quarantined'] = rows;
     if (files.replace.length > 0)
       changes.push({ table, ...files, summary: { [removedRowsProperty]: String(rows) } });

@@ -78,6 +78,8 @@ it('leaves a gold table that a renamed pipeline has taken, and refuses while ano
       .replace(`'vendas'`, `'nova'`)
       .replace('silver.vendas', 'silver.nova'),
   });
+  await expect(project.lastro('pipeline', 'run', 'nova')).rejects.toThrow('lastro table keep silver.vendas');
+  await project.lastro('table', 'keep', 'silver.vendas');
   await project.lastro('pipeline', 'run', 'nova');
 
   await expect(project.lastro('pipeline', 'drop', 'vendas', '--yes')).rejects.toThrow(

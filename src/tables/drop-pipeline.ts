@@ -53,7 +53,7 @@ export type DroppedPipeline = {
   readonly declaredIn: string | null;
 };
 
-const withLeases = <T>(
+export const withLeases = <T>(
   deps: DropDeps & { readonly signal: AbortSignal | undefined },
   [name = '', ...others]: readonly string[],
   work: (fence: Fence) => Promise<T>,
@@ -66,7 +66,11 @@ const withLeases = <T>(
  * Removes the pipeline's rows from the table of failing rows, and from its earlier snapshots. They are copies of
  * silver's rows, and only silver's rules mask them and let an erasure find them.
  */
-const removeFailingRows = async (deps: DropDeps, { name }: StoredPipeline, fence: Fence): Promise<void> => {
+export const removeFailingRows = async (
+  deps: DropDeps,
+  { name }: StoredPipeline,
+  fence: Fence,
+): Promise<void> => {
   const removed = await retryConflicts(async () => {
     const table = await findTable(deps.lake, failingRowsTable);
     if (!table) {

@@ -36,7 +36,11 @@ const pipelineWriting = async (config: Config, name: string): Promise<string | u
 export const dropRuleOf = ({ config, pool }: { config: Config; pool: Pool }, table: Table): DropRule => {
   const name = formatTableName(table.name);
   const writer = writerOf(table);
-  const model = { needsForce: true, forget: (tx: Tx) => forgetModel(tx, name) };
+  const model = {
+    lease: runLease('transform', name),
+    needsForce: true,
+    forget: (tx: Tx) => forgetModel(tx, name),
+  };
 
   switch (writer.kind) {
     case 'load':
@@ -63,7 +67,6 @@ export const dropRuleOf = ({ config, pool }: { config: Config; pool: Pool }, tab
     case 'domain':
       return {
         ...model,
-        lease: runLease('consolidate', writer.of),
         activeWriter: async () =>
           (await scheduleWriting({ pool, config }, writer.of, table.name.name))
             ? `the schedule of ${writer.of} still writes it; first remove ${table.name.name}.sql from its --domains folder, or remove the schedule`
@@ -72,13 +75,11 @@ export const dropRuleOf = ({ config, pool }: { config: Config; pool: Pool }, tab
     case 'gold':
       return {
         ...model,
-        lease: runLease('gold', table.name.name),
         activeWriter: () => pipelineWriting(config, name),
       };
     case 'transform':
       return {
         ...model,
-        lease: runLease('transform', name),
         activeWriter: async () => {
           const file = await transformFileOf({ db: pool, folder: config.LASTRO_TRANSFORMS }, name);
           return file && `${file} still writes it; remove that file first`;

@@ -6,16 +6,8 @@ export const publishedTablesSql = `SELECT name, source FROM publications LEFT JO
     LATERAL (SELECT unnest(publications.tables) UNION SELECT jsonb_path_query(c.tables, '$[*].reads[*].table') #>> '{}') s (source)
   WHERE removed_at IS NULL`;
 
-/**
- * Selects the derived tables that are stale although a worker has tried to build them since their last build. A domain
- * has no run of its own, so its consolidation's run names it.
- */
-const failedBuildsSql = `SELECT DISTINCT m.table_name FROM runs r,
-    jsonb_array_elements_text(CASE r.kind
-      WHEN 'transform' THEN jsonb_build_array(r.subject)
-      WHEN 'gold' THEN jsonb_build_array('gold.' || r.subject)
-      ELSE r.details -> 'failedDomains' END) AS failed (name)
-    JOIN sql_models m ON m.table_name = failed.name
+/** Selects the derived tables that are stale although a worker has tried to build them since their last build. */
+const failedBuildsSql = `SELECT DISTINCT m.table_name FROM runs r JOIN sql_models m ON r.kind = 'transform' AND m.table_name = r.subject
   WHERE r.state = 'failed' AND NOT r.interactive AND NOT r.details ? 'isRetired' AND r.finished_at > m.built_at
     AND m.table_name IN (SELECT table_name FROM sql_model_stale)
     AND m.table_name NOT IN (SELECT table_name FROM declared_tables GROUP BY 1 HAVING every(removed_at IS NOT NULL))`;

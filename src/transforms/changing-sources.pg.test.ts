@@ -40,23 +40,19 @@ it('a model loses a column with its source, and its reader fails and keeps its r
   await t.lastro('table', 'alter', 'g.vendas', '--rename', 'valor=montante');
 
   expect(await run()).toEqual({ exitCode: 1, states: { 'g.stg': 'done', 'g.total': 'failed' } });
-  expect((await rowsOf('FROM g.stg')).map(Object.keys)).toEqual([['id', 'canal', 'montante']]);
+  expect((await rowsOf('FROM g.stg')).map(Object.keys)).toEqual([['id', 'montante', 'canal']]);
   expect(await t.values('g.total')).toEqual([10]);
 
   await t.load('g.vendas', 'id,lote\n', '--evolve');
   expect(await run()).toMatchObject({ states: { 'g.stg': 'done' } });
 });
 
-it("a model keeps its column order after its source's changes, and says how to apply the new one", async () => {
+it("a model follows a new order of its source's columns", async () => {
   await declare('o', { stg: 'SELECT 1 AS id, 2 AS n', tudo: 'FROM o.stg' });
   await run();
   await declare('o', { stg: 'SELECT 2 AS n, 1 AS id' });
 
-  const { stderr } = await t.site.attempt('transform', 'run');
-  expect(stderr.match(/`lastro [^`]+`/g)).toEqual(['`lastro transform run o.tudo --rebuild`']);
-  expect((await rowsOf('FROM o.tudo')).map(Object.keys)).toEqual([['id', 'n']]);
-
-  expect((await t.site.attempt('transform', 'run', 'o.tudo', '--rebuild')).stderr).toBe('');
+  expect((await t.site.attempt('transform', 'run')).stderr).toBe('');
   expect((await rowsOf('FROM o.tudo')).map(Object.keys)).toEqual([['n', 'id']]);
 });
 

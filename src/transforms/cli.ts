@@ -1,11 +1,14 @@
 import { checkOption } from '../platform/cli/check-option.ts';
-import type { RegisterCommands } from '../platform/cli/context.ts';
+import type { CliContext, RegisterCommands } from '../platform/cli/context.ts';
 import { effect } from '../platform/cli/effects.ts';
 import { jsonOption } from '../platform/cli/json-option.ts';
 import type { Options } from './commands.ts';
 
 /** Loads the commands on demand, so that `--help` does not load the lake. */
 const commands = () => import('./commands.ts');
+
+export const refreshDownstream = async (context: CliContext, tables: readonly string[]): Promise<string[]> =>
+  (await commands()).refreshDownstream(context, tables);
 
 const namesArgument = ['[names...]', 'tables, such as gold.aprovacao (default: all files)'] as const;
 

@@ -1,7 +1,13 @@
-import { declaredConsolidations } from '../consolidate/consolidate.ts';
+import {
+  changeFeedback,
+  domainsOf,
+  openDelivery,
+  scheduledConsolidations,
+} from '../consolidate/consolidate.ts';
 import { openSession } from '../lake/lake.ts';
-import { openCommandDeps } from '../pipelines/pipelines.ts';
+import { goldOutcome, openCommandDeps, sendLineage, tablesOfBrokenFiles } from '../pipelines/pipelines.ts';
 import { type CliContext, withOpened, writeOutput } from '../platform/cli/context.ts';
+import { unlessInvalid } from '../platform/cli/definition-warnings.ts';
 import { ExpectedError } from '../platform/errors.ts';
 import {
   type CommandResult,
@@ -10,44 +16,100 @@ import {
   type RunFlags,
   type RunResult,
 } from '../platform/jobs/conclude-run.ts';
+import { isInPass } from '../platform/jobs/in-pass.ts';
 import { outcomeOf } from '../platform/jobs/outcomes/outcome.ts';
 import { runOrigin } from '../platform/jobs/runs.ts';
+import { messageOf } from '../shared/errors.ts';
 import { behindCauses } from './behind.ts';
+import { loadDefinitions } from './graph.ts';
 import { planTransforms, type TablePlan } from './plan.ts';
 import { recordDefinitions } from './removed/removed.ts';
-import { runTransforms, type TableOutcome, type TransformDeps } from './run.ts';
+import { type RunRequest, runTransforms, type TableOutcome, type TransformDeps } from './run.ts';
 import { listTransforms } from './status.ts';
 import { knownFiles } from './store.ts';
 import { listText, outcomeText, planText } from './text.ts';
 
 export type Options = RunFlags & { readonly rebuild?: boolean };
 
+const allCurrent = 'All derived tables are up to date.';
 const noFiles =
   'no transforms: set LASTRO_TRANSFORMS to a folder with files such as gold/vendas.sql; see docs/data/transforms.md';
 
-/** Runs `work` with the pipeline commands' dependencies, because transforms may also refresh pipelines' gold tables. */
+type CommandDeps = TransformDeps & Awaited<ReturnType<typeof openCommandDeps>>;
+
+/** Runs `work` with all definitions at hand. */
 const withDeps = <Result>(
   context: CliContext,
-  work: (deps: TransformDeps) => Promise<Result>,
+  work: (deps: CommandDeps) => Promise<Result>,
 ): Promise<Result> =>
   withOpened(openCommandDeps(context), async (deps) => {
     await using session = await openSession(deps.lake, { temporaryParent: deps.stagingFolder });
     const config = context.config();
-    const definitions = { folder: config.LASTRO_TRANSFORMS, consolidations: declaredConsolidations(config) };
-    return await work({ ...deps, session, ...definitions });
+
+    return await work({
+      ...deps,
+      session,
+      folder: config.LASTRO_TRANSFORMS,
+      consolidations: await unlessInvalid(() => scheduledConsolidations(deps.pool, config)),
+      skippedInPass: isInPass() ? await tablesOfBrokenFiles(deps.pool, deps.catalogue.broken) : undefined,
+      openFeedback: changeFeedback(config.KAFKA_BROKERS ? config.KAFKA_FEEDBACK_TOPIC : undefined),
+    });
   });
 
-const requireFolder = (context: CliContext): void => {
-  if (context.config().LASTRO_TRANSFORMS === undefined) throw new ExpectedError(noFiles);
+/** @throws ExpectedError if a command has no table, since the setting is probably missing */
+const requireTables = ({ folder }: TransformDeps, tables: readonly unknown[]): void => {
+  if (folder === undefined && tables.length === 0) throw new ExpectedError(noFiles);
 };
+
+/** Refreshes tables, and then sends their feedback to Kafka and the gold tables' lineage. Neither fails the command. */
+const runAndAnnounce = async (
+  context: CliContext,
+  deps: CommandDeps,
+  request: RunRequest,
+): Promise<TableOutcome[]> => {
+  const config = context.config();
+  const tables = await runTransforms(deps, request);
+
+  if (deps.openFeedback && tables.some(({ state }) => state === 'done')) {
+    const domains = await Array.fromAsync(deps.consolidations ?? [], (each) =>
+      unlessInvalid(() => domainsOf(each)),
+    );
+    const deliver = openDelivery(
+      config,
+      deps.pool,
+      domains.flatMap((each) => each ?? []),
+    );
+    const unsent = await deliver?.(context.signal).then(({ error }) => error, messageOf);
+    if (unsent) deps.notice?.(`feedback messages are waiting for Kafka: ${unsent}`);
+  }
+
+  const runs = tables.flatMap((table) =>
+    table.pipeline && table.runId ? { pipeline: table.pipeline, windows: [], gold: goldOutcome(table) } : [],
+  );
+  for (const lost of runs.length > 0 ? await sendLineage(deps, config, runs) : []) deps.notice?.(lost);
+  return tables;
+};
+
+/** Refreshes those of these tables whose definitions are at hand, and returns the lines to print. */
+export const refreshDownstream = (context: CliContext, stale: readonly string[]): Promise<string[]> =>
+  withDeps(context, async (deps) => {
+    const { definitions = [] } = (await unlessInvalid(() => loadDefinitions(deps))) ?? {};
+    const names = stale.filter((name) => definitions.some(({ table }) => table === name));
+    const tables =
+      names.length > 0 ? await runAndAnnounce(context, deps, { names, signal: context.signal }) : [];
+
+    if (tables.some(({ error }) => error)) context.setExitCode(1);
+    return tables
+      .filter(hasNews)
+      .flatMap((table) => [outcomeText(table), ...(table.error ? [`  ${table.error}`] : [])]);
+  });
 
 const joinedErrors = (tables: readonly Pick<TableOutcome, 'error'>[]): ExpectedError | undefined => {
   const errors = tables.flatMap(({ error }) => error ?? []);
   return errors.length > 0 ? new ExpectedError(errors.join('\n  '), 1) : undefined;
 };
 
-const hasNews = ({ state, warning }: TableOutcome | TablePlan): boolean =>
-  state !== 'current' || warning !== undefined;
+const hasNews = ({ state }: TableOutcome | TablePlan): boolean => state !== 'current';
 
 const isWorthShowing = (table: TableOutcome | TablePlan): boolean => table.isRequested || hasNews(table);
 
@@ -61,7 +123,7 @@ const workerHint = async ({ pool }: TransformDeps): Promise<string[]> => {
 };
 
 const judgeTable = (outcome: TableOutcome): RunResult => {
-  const { table, runId, cause, error, state, waitingFor = [], warning, alerts } = outcome;
+  const { table, runId, cause, error, state, waitingFor = [], alerts } = outcome;
   const critical = new Set(alerts.filter(({ severity }) => severity === 'critical').map(({ name }) => name));
 
   return {
@@ -69,7 +131,6 @@ const judgeTable = (outcome: TableOutcome): RunResult => {
     error: cause ?? error,
     incomplete: [
       ...(state === 'waiting' ? [`${table} waits for ${waitingFor.join(', ') || 'its sources'}`] : []),
-      ...(warning ? [`${table} is stale: ${warning}`] : []),
     ],
     critical: [...critical].map((name) => `${table} has the critical alert "${name}"`),
   };
@@ -77,7 +138,7 @@ const judgeTable = (outcome: TableOutcome): RunResult => {
 
 const runNamed = async (
   context: CliContext,
-  deps: TransformDeps,
+  deps: CommandDeps,
   names: readonly string[],
   { rebuild }: Options,
 ): Promise<CommandResult> => {
@@ -92,17 +153,19 @@ const runNamed = async (
     deps.notice?.(message);
   };
 
-  const tables = await runTransforms(
+  const tables = await runAndAnnounce(
+    context,
     { ...deps, notice },
     { names, rebuild, isWorker, signal: context.signal },
   );
+  requireTables(deps, tables);
   const lines = [...tables.filter(isWorthShowing).map(outcomeText), ...(await workerHint(deps))];
 
   // A worker runs this command for one table, and takes the outcome for that table's. Related tables must not affect it.
   const judged = isWorker ? tables.filter(({ isRequested }) => isRequested) : tables;
   const results = judged.map(judgeTable);
   const failed = results.find((each) => outcomeOf(each) === 'failed') ?? results.find(({ error }) => error);
-  const printed = tables.map(({ cause, ...table }) => ({
+  const printed = tables.map(({ cause, pipeline: _, ...table }) => ({
     ...table,
     ...outcomeFields(judgeTable({ ...table, cause })),
   }));
@@ -116,12 +179,16 @@ const runNamed = async (
     forPass: notices.length > 0 ? { notices } : {},
   };
   const summary = tables.filter(hasNews).flatMap((table) => outcomeText(table).split('\n'));
-  return { result, text: lines.join('\n') || noFiles, summary, failure: joinedErrors(judged) };
+  return {
+    result,
+    text: lines.join('\n') || (tables.length > 0 ? allCurrent : noFiles),
+    summary,
+    failure: joinedErrors(judged),
+  };
 };
 
 export const runCommand = (context: CliContext, names: readonly string[], options: Options): Promise<void> =>
   concludeRun(context, { flags: options, blank: { fields: { tables: [] } } }, async () => {
-    requireFolder(context);
     return withDeps(context, (deps) => runNamed(context, deps, names, options));
   });
 
@@ -130,15 +197,15 @@ export const planCommand = async (
   names: readonly string[],
   { json }: Options,
 ): Promise<void> => {
-  requireFolder(context);
   await withDeps(context, async (deps) => {
     const tables = await planTransforms(deps, { names, signal: context.signal });
+    requireTables(deps, tables);
 
     await writeOutput(
       context,
       json,
       { tables },
-      tables.filter(isWorthShowing).map(planText).join('\n') || noFiles,
+      tables.filter(isWorthShowing).map(planText).join('\n') || (tables.length > 0 ? allCurrent : noFiles),
     );
     const failure = joinedErrors(tables);
     if (failure) throw failure;

@@ -1,8 +1,11 @@
 /** Decides which transforms a worker refreshes now. */
+
+import { type Attempt, adoptZone, areAlertsDue, attemptOf, latestRun } from '../lake/lake.ts';
 import { isUnattended } from '../platform/jobs/retry-policy.ts';
 import type { Run } from '../platform/jobs/runs.ts';
-import { type GraphDeps, isFile, transformGraph } from './graph.ts';
-import { type Attempt, attemptOf, latestRun, stateOf } from './status.ts';
+import { type GraphDeps, transformNodes } from './graph.ts';
+import { inUse } from './run.ts';
+import { stateOf } from './status.ts';
 
 /** A source such as `gold.envelopes` changes every few seconds, so workers pause between refreshes of a table. */
 const pauseMs = 5 * 60_000;
@@ -39,12 +42,17 @@ const mayRun = (
 export const dueTransforms = async (deps: GraphDeps, { ignoresPauses = false } = {}): Promise<string[]> => {
   const due: string[] = [];
 
-  for (const node of (await transformGraph(deps)).filter(isFile)) {
+  const graph = await inUse(deps, await transformNodes(deps));
+  await adoptZone(deps.pool, graph);
+
+  for (const node of graph) {
     const { state } = await stateOf(deps, node);
-    if (state === 'current' || state === 'waiting') continue;
+    const hasDueAlerts =
+      state === 'current' && node.transform && !node.wait && (await areAlertsDue(deps, node.transform));
+    if ((state === 'current' && !hasDueAlerts) || state === 'waiting') continue;
 
     const last = await latestRun(deps.pool, node.table);
     if (mayRun(last, await attemptOf(deps, node), deps.clock(), ignoresPauses)) due.push(node.table);
   }
-  return due;
+  return [...new Set(due)];
 };

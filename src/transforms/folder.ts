@@ -1,35 +1,54 @@
+import { hash } from 'node:crypto';
 import { readdir } from 'node:fs/promises';
 import { join, resolve, sep } from 'node:path';
-import { LineError } from '../lake/lake.ts';
+import {
+  type Definition,
+  faultAt,
+  fileTransform,
+  LineError,
+  locateError,
+  parseSqlFile,
+  type Transform,
+  transformOwner,
+} from '../lake/lake.ts';
 import { ExpectedError } from '../platform/errors.ts';
 import { readTextFile } from '../platform/io/text-file.ts';
-import { codeOf, messageOf } from '../shared/errors.ts';
-import { parseTransform, type Transform } from './parse-file.ts';
-
-/** A file of the folder, such as `gold/aprovacao.sql` for the table `gold.aprovacao`. */
-export type TransformFile = { readonly table: string; readonly path: string } & (
-  | { readonly transform: Transform; readonly fault?: undefined }
-  | { readonly transform?: undefined; readonly fault: string }
-);
-
-/** Formats a file's mistake as `gold/aprovacao.sql:3: …`. */
-export const faultAt = (path: string, error: unknown): string =>
-  `${path}:${error instanceof LineError ? error.line : 1}: ${messageOf(error)}`;
+import { codeOf } from '../shared/errors.ts';
 
 const tablePath = /^([a-z][a-z0-9_]*)\/([a-z][a-z0-9_]*)\.sql$/;
 
-type Named = Pick<TransformFile, 'table' | 'path'>;
+type Named = Pick<Definition, 'table' | 'path'>;
 
-const loadFile = async (folder: string, file: Named): Promise<TransformFile> => {
+/** @throws LineError */
+const parseTransform = ({ table, path }: Named, content: string): Transform => {
+  // Normalise line endings, so that a Windows checkout gives the same hash and does not trigger rebuilds.
+  const text = content.replace(/\r\n?/g, '\n');
+  const file = parseSqlFile(text, 'transform');
+  if (file.feedback && file.settings.key.length === 0) {
+    throw new LineError(
+      '`-- feedback: changes` needs a line `-- key:`, for the keys of the messages',
+      file.lines.feedback ?? 1,
+    );
+  }
+
+  const place = { table, label: path, owner: transformOwner, hash: hash('sha256', text), allowNullKey: true };
+  return { ...fileTransform(file, place), explain: (_, error) => locateError(path, error) };
+};
+
+const loadFile = async (folder: string, file: Named): Promise<Definition> => {
   const { path } = file;
   try {
     if (!tablePath.test(path))
       throw new ExpectedError(
         'expected the path NAMESPACE/TABLE.sql, of lower-case letters, digits and _; for example, gold/vendas.sql is the table gold.vendas',
       );
-    return { ...file, transform: parseTransform(file, await readTextFile(join(folder, path))) };
+    return {
+      ...file,
+      owner: transformOwner,
+      transform: parseTransform(file, await readTextFile(join(folder, path))),
+    };
   } catch (error) {
-    return { ...file, fault: faultAt(path, error) };
+    return { ...file, owner: transformOwner, fault: faultAt(path, error) };
   }
 };
 
@@ -53,5 +72,5 @@ export const transformPaths = async (folder: string | undefined): Promise<Named[
 };
 
 /** Reads the files of `transformPaths`. */
-export const loadTransforms = async (folder: string | undefined): Promise<TransformFile[]> =>
+export const loadTransforms = async (folder: string | undefined): Promise<Definition[]> =>
   Array.fromAsync(await transformPaths(folder), (file) => loadFile(folder ?? '', file));

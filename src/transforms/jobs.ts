@@ -1,8 +1,17 @@
+import { isDeepStrictEqual } from 'node:util';
 import { z } from 'zod';
-import { declaredConsolidations } from '../consolidate/consolidate.ts';
+import { scheduledConsolidations } from '../consolidate/consolidate.ts';
 import { type ConfiguredLake, transformOwner } from '../lake/lake.ts';
-import { loadPipelines } from '../pipelines/pipelines.ts';
+import {
+  hasPipelines,
+  loadedPipelines,
+  loadPipelines,
+  type PipelineDueDeps,
+  tablesOfBrokenFiles,
+} from '../pipelines/pipelines.ts';
 import { withOpened } from '../platform/cli/context.ts';
+import type { BrokenFile } from '../platform/cli/declared-files.ts';
+import { unlessInvalid } from '../platform/cli/definition-warnings.ts';
 import type { Config } from '../platform/config.ts';
 import { openDuckDb } from '../platform/duckdb/session.ts';
 import { keepFailures } from '../platform/jobs/latest-runs.ts';
@@ -10,7 +19,7 @@ import type { RunWorkDeps } from '../platform/jobs/perform.ts';
 import { type DueRun, everyMinute, roleNeeds, type WithRole, type WorkKind } from '../platform/jobs/work.ts';
 import { type GaugeDeps, queriedGauge } from '../platform/postgres/queried-gauge.ts';
 import { dueTransforms } from './due.ts';
-import { loadTransforms } from './folder.ts';
+import { isFile, loadDefinitions, type Sources } from './graph.ts';
 import { recordFiles } from './store.ts';
 
 export const transformRun: WorkKind<{ table: string }, DueDeps> = {
@@ -25,45 +34,70 @@ export const transformRun: WorkKind<{ table: string }, DueDeps> = {
   runsRelated: true,
   retry: { retryLimit: 0 },
   warm: true,
-  needs: roleNeeds('transforms (LASTRO_TRANSFORMS)', ({ config }) => config.LASTRO_TRANSFORMS !== undefined),
+  needs: roleNeeds('transforms (LASTRO_TRANSFORMS)', (deps: DueDeps) => hasDefinitions(deps)),
+  lacksDefinition: async (deps, { input }) => {
+    const { definitions } = await loadDefinitions((await readSources(deps)).sources).catch(() => ({
+      definitions: [],
+    }));
+    return !definitions.some(({ table }) => isDeepStrictEqual(input, { table }));
+  },
   poll: everyMinute('transform-due'),
   due: (deps) => () => dueTables(deps),
 };
 
 type DueDeps = RunWorkDeps &
-  WithRole & {
-    readonly config: Config;
-    readonly clock: () => Date;
-    readonly openLake: () => Promise<ConfiguredLake>;
-  };
+  WithRole &
+  PipelineDueDeps & { readonly config: Config; readonly openLake: () => Promise<ConfiguredLake> };
 
-/** Records added and removed SQL files, and yields the tables that need a refresh. */
-async function* dueTables({
+const readSources = async ({
   db,
   config,
-  clock,
-  openLake,
-  ignoresPauses,
-}: DueDeps): AsyncGenerator<DueRun<{ table: string }>> {
-  const folder = config.LASTRO_TRANSFORMS;
-  // Other workers may have the folder, so its absence here does not mean that the files were deleted.
-  if (folder === undefined) return;
+}: DueDeps): Promise<{ sources: Sources; broken: readonly BrokenFile[] }> => {
+  const { listed, broken } = await loadPipelines(config.LASTRO_PIPELINES, config.LASTRO_HOME);
+  // The consolidations' own job reports an invalid file.
+  const consolidations = await unlessInvalid(() => scheduledConsolidations(db, config));
+  return {
+    sources: {
+      folder: config.LASTRO_TRANSFORMS,
+      pipelines: listed.map(({ pipeline }) => pipeline),
+      consolidations,
+    },
+    broken,
+  };
+};
 
-  const files = await loadTransforms(folder);
-  await recordFiles(db, { folder, files, isWorker: true });
-  await keepFailures(
-    db,
-    transformOwner,
-    files.map(({ table }) => table),
+const hasDefinitions = async (deps: DueDeps): Promise<boolean> => {
+  const { sources } = await readSources(deps);
+  return (
+    sources.folder !== undefined ||
+    sources.consolidations?.some(({ input }) => input.domains) ||
+    hasPipelines(deps)
   );
-  if (files.length === 0) return;
+};
 
-  const { listed } = await loadPipelines(config.LASTRO_PIPELINES, config.LASTRO_HOME);
-  const pipelines = listed.map(({ pipeline }) => pipeline);
-  const consolidations = declaredConsolidations(config);
+/** Records added and removed SQL files, and yields the tables that need a refresh. */
+async function* dueTables(deps: DueDeps): AsyncGenerator<DueRun<{ table: string }>> {
+  const { db: pool, clock, env = {}, ignoresPauses, appliesChangedDefinitions } = deps;
+  const { sources, broken } = await readSources(deps);
+  const { definitions } = await loadDefinitions(sources);
+
+  // Other workers may have the folder, so its absence here does not mean that the files were deleted.
+  if (sources.folder !== undefined) {
+    await recordFiles(pool, { folder: sources.folder, files: definitions.filter(isFile), isWorker: true });
+  }
+  await keepFailures(
+    pool,
+    transformOwner,
+    definitions.map(({ table }) => table),
+  );
+
+  const loaded = await loadedPipelines(pool);
+  if (definitions.every(({ pipeline }) => pipeline !== undefined && !loaded.includes(pipeline))) return;
+
+  const skippedInPass = appliesChangedDefinitions ? await tablesOfBrokenFiles(pool, broken) : undefined;
   await using session = await openDuckDb({ threads: 1 });
-  const due = await withOpened(openLake(), ({ lake }) =>
-    dueTransforms({ lake, pool: db, session, folder, pipelines, consolidations, clock }, { ignoresPauses }),
+  const due = await withOpened(deps.openLake(), ({ lake }) =>
+    dueTransforms({ ...sources, lake, pool, session, clock, env, skippedInPass }, { ignoresPauses }),
   );
 
   for (const table of due) yield { input: { table } };

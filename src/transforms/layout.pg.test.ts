@@ -2,6 +2,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type PipelineFixture, pipelineFixture } from '../../test/services/builders/pipelines.ts';
 import { openTransforms } from '../../test/services/builders/transforms.ts';
 import { type TestDatabase, testDatabase } from '../../test/services/servers/postgres.ts';
+import { readManifestList } from '../lake/iceberg/io.ts';
 import { currentSchema, defaultSortOrder, defaultSpec } from '../lake/iceberg/metadata.ts';
 import { changePartitioning, setProperties } from '../lake/iceberg/tables.ts';
 import { loadTable, tableFiles } from '../lake/lake.ts';
@@ -56,8 +57,13 @@ it('gives a table the shape of a fresh one after each edit, in one snapshot, and
     expect(await shapeOf('a.edited')).toEqual({ ...(await shapeOf(`a.fresh${at}`)), hasUnboundSpec: false });
   }
 
-  const { snapshots } = (await loadTable(fixture.deps.lake, 'a.edited')).metadata;
+  const { snapshots, 'partition-specs': specs } = (await loadTable(fixture.deps.lake, 'a.edited')).metadata;
   expect(snapshots).toHaveLength(versions.length);
+  for (const snapshot of snapshots) {
+    for (const { specId, partitions = [] } of await readManifestList(fixture.lake.store, snapshot)) {
+      expect(partitions).toHaveLength(specs.find((spec) => spec['spec-id'] === specId)?.fields.length ?? -1);
+    }
+  }
 
   await using held = new AsyncDisposableStack();
   const first = `SELECT n FROM a.edited AT (VERSION => ${snapshots[0]?.['snapshot-id']}) WHERE dia = '2026-01-02'`;

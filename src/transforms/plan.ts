@@ -5,18 +5,19 @@ import {
   type FiringAlert,
   locateError,
   mayUseCluster,
+  missingSources,
   openDraft,
   type Placement,
   type Preview,
   placeModel,
   previewModel,
-  readStaleness,
-  refreshInOrder,
+  type ValidNode,
+  walkInOrder,
   whyComputeAll,
+  whyStale,
 } from '../lake/lake.ts';
-import { type GraphNode, isFile, selectNodes, transformGraph } from './graph.ts';
-import type { RunRequest, TransformDeps } from './run.ts';
-import { missingSources, removedSourceWarnings, whyStale } from './status.ts';
+import { transformNodes } from './graph.ts';
+import { type RunRequest, selectTables, type TransformDeps } from './run.ts';
 
 export type TablePlan = {
   readonly table: string;
@@ -37,8 +38,6 @@ export type TablePlan = {
   readonly runsOn?: Placement | undefined;
   /** With TRANSFORM_ENGINE: whether that engine gives the same rows as DuckDB. */
   readonly engines?: string | undefined;
-  /** Set if the table depends on a table whose SQL file was removed. */
-  readonly warning?: string | undefined;
   readonly error?: string | undefined;
 };
 
@@ -52,16 +51,8 @@ type PlanDeps = TransformDeps & {
   readonly stale: Set<string>;
 };
 
-const ownReason = async (deps: PlanDeps, node: GraphNode): Promise<string | undefined> => {
-  if (isFile(node)) return node.transform && whyStale(deps, node.transform);
-  return (await readStaleness(deps.pool, node.model)) && 'its source or definition changed';
-};
-
-const planNode = async (deps: PlanDeps, node: GraphNode): Promise<Step> => {
-  const transform = isFile(node) ? node.transform : undefined;
-  const model = isFile(node) ? transform?.model : node.model;
-  if (!model) throw new Error(`${node.model.table} has a fault, and cannot be planned`);
-
+const planNode = async (deps: PlanDeps, { transform, wait }: ValidNode): Promise<Step> => {
+  const { model } = transform;
   const staleSources = model.reads.filter((table) => deps.stale.has(table));
   const missing = await missingSources(
     deps,
@@ -71,8 +62,10 @@ const planNode = async (deps: PlanDeps, node: GraphNode): Promise<Step> => {
 
   const [first] = staleSources;
   const engines = first === undefined ? await compareEngines(deps, model) : undefined;
-  const reason = (await ownReason(deps, node)) ?? (first && `${first} is refreshed first`);
+  const reason = (await whyStale(deps, transform)) ?? (first && `${first} is refreshed first`);
   if (reason === undefined) return { state: 'current', engines };
+
+  if (wait) return { state: 'waiting', reason: `waiting for ${wait}` };
 
   deps.stale.add(model.table);
   const isComputable = staleSources.every((table) => model.dialect !== 'trino' && deps.drafted.has(table));
@@ -83,9 +76,9 @@ const planNode = async (deps: PlanDeps, node: GraphNode): Promise<Step> => {
   const change = await previewModel(deps.draft, model, staleSources.length > 0);
   deps.drafted.add(model.table);
 
-  const found = transform && (await evaluateAlerts(deps.draft, transform, { countsOnly: true }));
-  const error = [...(found?.errors.values() ?? [])].join('; ') || undefined;
-  return { state: 'stale', reason, change, computesAll, alerts: found?.firing ?? [], engines, error };
+  const found = await evaluateAlerts(deps.draft, transform, { countsOnly: true });
+  const error = [...found.errors.values()].join('; ') || undefined;
+  return { state: 'stale', reason, change, computesAll, alerts: found.firing, engines, error };
 };
 
 /**
@@ -96,12 +89,10 @@ export const planTransforms = async (
   deps: TransformDeps,
   { names, signal }: RunRequest,
 ): Promise<TablePlan[]> => {
-  const graph = await transformGraph(deps);
-  const { targets, nodes } = selectNodes(graph, names);
-  const warnings = await removedSourceWarnings(deps, graph);
+  const { targets, nodes } = await selectTables(deps, await transformNodes(deps), names);
   const draft = await openDraft({ ...deps, signal });
   const planDeps: PlanDeps = { ...deps, signal, draft, drafted: new Set(), stale: new Set() };
-  const { outcomes, failed } = await refreshInOrder(nodes, {
+  const { results, failed } = await walkInOrder(nodes, {
     signal,
     refresh: (node) => planNode(planDeps, node),
   });
@@ -109,14 +100,14 @@ export const planTransforms = async (
   // The engine is chosen for the columns that the sources will have.
   const placing = { ...deps, files: draft.files, lake: { ...draft.lake, cluster: deps.lake.cluster } };
   return Array.fromAsync(nodes, async (node) => {
-    const { table, path } = isFile(node) ? node : { ...node.model, path: node.model.label };
+    const { table, path } = node;
     const failure = failed.get(node);
-    const step: Step = outcomes.get(node) ?? {
+    const step: Step = results.get(node) ?? {
       state: 'failed',
       error: failure ? locateError(path, failure) : '',
     };
-    const model = isFile(node) ? node.transform?.model : node.model;
+    const model = node.transform?.model;
     const runsOn = model && (await placeModel(placing, model));
-    return { table, isRequested: targets.has(node), warning: warnings.get(table), runsOn, ...step };
+    return { table, isRequested: targets.has(node), runsOn, ...step };
   });
 };

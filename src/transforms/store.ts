@@ -1,9 +1,9 @@
 /** What PostgreSQL records about transforms besides their runs and staleness: their files. */
 import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { transformOwner } from '../lake/lake.ts';
+import { type Definition, transformOwner } from '../lake/lake.ts';
 import type { Db } from '../platform/postgres/pool.ts';
-import { loadTransforms, type TransformFile } from './folder.ts';
+import { loadTransforms } from './folder.ts';
 
 /** A transform's SQL file, as recorded in PostgreSQL by a command or a worker that read its folder. */
 export type KnownFile = {
@@ -26,7 +26,7 @@ export const knownFiles = async (db: Db): Promise<KnownFile[]> => {
 /** The LASTRO_TRANSFORMS folder of the current process, and the files in it. */
 export type FolderView = {
   readonly folder: string | undefined;
-  readonly files: readonly Pick<TransformFile, 'table' | 'path'>[];
+  readonly files: readonly Pick<Definition, 'table' | 'path'>[];
   readonly isWorker: boolean;
 };
 

@@ -19,26 +19,17 @@ const block = (title: string, details: readonly (string | undefined)[]): string 
   [title, ...details.flatMap((line) => (line ? `  ${line}` : []))].map(printable).join('\n');
 
 /** Formats one table's outcome. Errors are omitted, because the command prints them at the end. */
-export const outcomeText = ({
-  table,
-  state,
-  rows,
-  partitions,
-  waitingFor,
-  warning,
-  alerts,
-}: TableOutcome): string => {
+export const outcomeText = ({ table, state, rows, partitions, waitingFor, alerts }: TableOutcome): string => {
   const summary = {
     done: counted(rows, 'row'),
     unchanged: `${counted(rows, 'row')}, unchanged`,
-    current: warning ? 'may be out of date' : 'up to date',
+    current: 'up to date',
     waiting: `waiting for ${waitingFor?.join(', ') || 'its pipeline'}`,
     failed: 'failed, and was not changed',
   }[state];
 
   return block(`${table}: ${summary}`, [
     partitions && describePartitions(partitions),
-    warning,
     ...alerts.map(alertText),
   ]);
 };
@@ -74,10 +65,9 @@ export const planText = ({
   alerts = [],
   runsOn,
   engines,
-  warning,
 }: TablePlan): string => {
   const summary = {
-    current: warning ? 'may be out of date' : 'up to date',
+    current: 'up to date',
     stale: `would be computed, because ${reason}`,
     waiting: reason,
     failed: 'would fail',
@@ -90,7 +80,6 @@ export const planText = ({
     runsOn && describePlacement(runsOn),
     ...describeWays(runsOn?.ways ?? []),
     engines,
-    warning,
   ]);
 };
 

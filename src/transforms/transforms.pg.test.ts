@@ -35,7 +35,7 @@ it('reports each mistake with its file and line, and builds the other tables', a
     ['m/late.sql', 'SELECT 1 AS n\n-- test: t\nFROM result\n-- key: n', ':4: move `-- key:` to the top'],
     ['m/twice.sql', '-- key: a\n-- key: b\nSELECT 1', ':2: `-- key:` is already on line 1'],
     ['m/zone.sql', '-- zone: Brasil\nSELECT 1', ':1: expected `-- zone:` a time zone'],
-    ['m/feedback.sql', '-- feedback: changes\nSELECT 1', ':1: `-- feedback: changes` applies only to'],
+    ['m/feedback.sql', '-- feedback: changes\nSELECT 1', ':1: `-- feedback: changes` needs a line `-- key:`'],
     ['m/severity.sql', 'SELECT 1\n-- alert: a (crítico)\nFROM result', ':2: unknown severity (crítico)'],
     ['m/empty.sql', 'SELECT 1\n-- alert: a\n', ':2: expected a SELECT'],
     ['m/syntax.sql', '-- key: n\nSELECT 1\nFROM FROM', ':3: syntax error'],
@@ -180,25 +180,6 @@ it("reports all failed tests in one run, which a worker's jobs for other tables 
   expect(await work('f.a')).toMatchObject([{ state: 'done' }, { state: 'done' }]);
 });
 
-it("warns about each table that depends on a removed file's table", async () => {
-  await using folder = await openTransforms(fixture, {
-    'g/a.sql': 'SELECT 1 AS n',
-    'g/b.sql': 'FROM g.a',
-    'g/c.sql': 'FROM g.b',
-  });
-  await folder.run();
-  await rm(join(folder.folder, 'g/a.sql'));
-
-  const warning = expect.stringContaining('g.a, which is no longer refreshed');
-  expect(await planTransforms(folder.deps, { names: [], signal })).toMatchObject([{ warning }, { warning }]);
-  expect(await folder.run()).toMatchObject([{ warning }, { warning }]);
-  expect((await listTransforms(folder.deps))[1]).toMatchObject({
-    table: 'g.c',
-    state: 'stale',
-    reason: warning,
-  });
-});
-
 it('plans a chain from the planned rows of each source, and writes nothing', async () => {
   await using folder = await openTransforms(fixture, {
     'q/z.sql': '-- partition: n\nSELECT range AS n FROM range(3)',
@@ -211,7 +192,7 @@ it('plans a chain from the planned rows of each source, and writes nothing', asy
 
   const partitions = { written: 3, total: 5 };
   expect(await planTransforms(folder.deps, { names: [], signal })).toMatchObject([
-    { table: 'q.z', reason: 'its file changed', change: { added: 2, removed: 1, partitions } },
+    { table: 'q.z', reason: 'its definition changed', change: { added: 2, removed: 1, partitions } },
     { table: 'q.a', change: { isNew: true, rows: 4 }, alerts: [{ name: 'four', rows: 1 }] },
   ]);
   expect(await findTable(fixture.lake, 'q.a')).toBeNull();

@@ -14,9 +14,9 @@ import { loadTable, openConfiguredLake, readersProperty } from '../../src/lake/l
 import { withOpened } from '../../src/platform/cli/context.ts';
 import { reloadDefinitions } from '../../src/platform/cli/definition-imports.ts';
 import { parseConfig } from '../../src/platform/config.ts';
-import { retireFailures } from '../../src/platform/jobs/latest-runs.ts';
 import type { JobReport } from '../../src/platform/jobs/perform.ts';
 import { watchRuns } from '../../src/platform/jobs/run-metrics.ts';
+import { listRuns } from '../../src/platform/jobs/runs.ts';
 import { type WarmCommand, warmArgument } from '../../src/platform/jobs/warm-process.ts';
 import { silentLog } from '../../src/platform/log.ts';
 import { openMetrics } from '../../src/platform/metrics.ts';
@@ -85,9 +85,9 @@ const expectApplied = async ({ exitCode, stderr }: { exitCode: number; stderr: s
 };
 
 const readers = [
-  'pipeline_gold vendas done',
+  'transform gold.total done',
   'transform gold.painel done',
-  'domains raw.events done',
+  'transform raw.resumo done',
   'transform gold.fim done',
 ];
 
@@ -108,9 +108,9 @@ it('builds each table after its sources, whatever their kinds', async () => {
     expect.arrayContaining([
       expect.stringMatching(/^daily .* → 2 new, 0 restated/),
       '  new field "loja": added as a text column',
-      'gold.total: 1 row, done',
+      'gold.total: 1 row',
       'gold.painel: 1 row',
-      'raw.resumo: 1 row, done',
+      'raw.resumo: 1 row',
     ]),
   );
 });
@@ -129,7 +129,7 @@ it('says which tables a backfill has made stale, and then prints only the steps 
   const { stdout } = await lastro(passArgs, env);
 
   expect(stdout).toMatch(/^transform gold.painel: done .*\n {2}gold.painel: 1 row/);
-  expect(stdout).not.toMatch(/pipeline_gold|Not configured/);
+  expect(stdout).not.toMatch(/pipeline_checks|Not configured/);
 });
 
 it('applies a change to every kind of definition from stored data', async () => {
@@ -149,7 +149,9 @@ it("keeps the readers' rows if a rebuild fails, although they changed too", asyn
     exitCode: 1,
     ran: ['consolidate raw.events done', 'pipeline vendas failed'],
   });
-  expect(passed.incomplete).toContain('gold.fim keeps its rows until silver.vendas is rebuilt');
+  expect(passed.incomplete).toContain(
+    'gold.painel keeps its rows, and waits for silver.vendas to be rebuilt',
+  );
   expect(await lake.sums(defined)).toEqual(before);
 });
 
@@ -173,29 +175,28 @@ it.each(['gold', 'domain'])(
   },
 );
 
-it("keeps the rows of a domain's readers while its folder does not load", async () => {
+it('fails only an invalid domain, and alerts on it until its file is gone', async () => {
   await lake.put('config/files/domains/sem_chave.sql', 'SELECT 1');
-  const { ran, incomplete, alerts } = await pass();
-  await rm(join(lake.folder, 'config/files/domains/sem_chave.sql'));
+  expect(await pass()).toMatchObject({ exitCode: 1, ran: ['transform raw.sem_chave failed'] });
 
-  expect(alerts).toContainEqual(expect.objectContaining({ name: 'RunFailed' }));
-  expect(ran).toEqual(['domains raw.events failed']);
-  expect(incomplete).toContain('gold.fim keeps its rows until raw.resumo is rebuilt');
-});
-
-it("alerts on a domain's failure under its consolidation's kind, with the domain's error", async () => {
   const metrics = openMetrics('test');
   watchRuns({ db: lake.pool, metrics, log: silentLog() });
-  const labels = { kind: 'consolidate', subject: 'raw.events' };
+  const labels = { kind: 'transform', subject: 'raw.sem_chave' };
+  expect(await metrics.getSingleMetricAsString('lastro_run_failed')).toMatch(/kind="transform".* 1$/m);
+  expect(await findingOf(lake.pool, { name: 'RunFailed', labels })).toContain('-- key:');
 
-  expect(await metrics.getSingleMetricAsString('lastro_run_failed')).toMatch(/kind="consolidate".* 1$/m);
-  expect(await findingOf(lake.pool, { name: 'RunFailed', labels })).toContain('sem_chave');
+  await rm(join(lake.folder, 'config/files/domains/sem_chave.sql'));
+  expect(await pass()).toMatchObject({ exitCode: 0, ran: [], alerts: [] });
 });
 
-it('repeats a failed refresh of domains, which has an incident, even if a consolidation has built them', async () => {
-  await retireFailures(lake.pool, 'domains', 'raw.events');
+it('refreshes the downstream tables of every kind after a rollback', async () => {
+  const runs = await listRuns(lake.pool, { kinds: ['pipeline'], subject: 'vendas', state: 'done' });
+  const first = runs.at(-1)?.runId ?? '';
+  const { stdout } = await lastro(['pipeline', 'rollback', 'vendas', '--before', first], env);
 
-  expect((await pass()).ran).toEqual(['domains raw.events done']);
+  expect(stdout).toMatch(/gold.painel: 1 row\nraw.resumo: 1 row\ngold.fim: 1 row\n$/);
+  await lastro(['pipeline', 'run', 'vendas', '--refill'], env);
+  await expectApplied(await pass());
 });
 
 it("keeps the rows of a pipeline's changed readers while its file does not load", async () => {
@@ -204,7 +205,7 @@ it("keeps the rows of a pipeline's changed readers while its file does not load"
   const { stderr } = await lastro(passArgs, env);
   await lake.define(defined);
 
-  expect(stderr).toContain('gold.fim keeps its rows until gold.total is rebuilt');
+  expect(stderr).toContain('gold.painel keeps its rows, and waits for gold.total to be rebuilt');
   expect(await lake.sums(defined)).toEqual(expectedSums(defined));
 });
 
@@ -226,7 +227,7 @@ it('builds the readers of a source that failed to fetch, and marks them as behin
 
   expect(await lake.sums(defined)).toEqual(expectedSums({ ...defined, days: 2 }));
   expect(behind).toContainEqual({ table: 'gold.fim', behind: ['silver.vendas'] });
-  expect(tables[0]).toMatchObject({ table: 'gold.painel', state: 'current', behind: ['silver.vendas'] });
+  expect(tables[1]).toMatchObject({ table: 'gold.painel', state: 'current', behind: ['silver.vendas'] });
 });
 
 it('refreshes a domain whose source has caught up', async () => {
@@ -292,7 +293,7 @@ it("refreshes a pipeline's unchanged reader while its file does not load", async
   expect(stdout).toContain('vendas.mjs was skipped: expected the default export');
 });
 
-it('says that the readers of a domain that fails on new events are behind, and refreshes them from their other sources', async () => {
+it('says that the readers of a domain that fails on new events are behind, and keeps their rows', async () => {
   const domain = 'config/files/domains/pix.sql';
   const query = "SELECT 1 AS id, sum((payload ->> 'pix')::INT)::INT AS n FROM events";
   const total = async () => JSON.parse((await lastro(['sql', 'FROM gold.soma', '--json'], env)).stdout)[0].n;
@@ -306,9 +307,9 @@ it('says that the readers of a domain that fails on new events are behind, and r
   await lake.put('config/transforms/gold/fator.sql', 'SELECT 200 AS n');
   const { behind, error } = await pass({ events: 5 });
 
-  expect(await total()).toBe(201);
+  expect(await total()).toBe(151);
   expect(behind).toContainEqual({ table: 'gold.soma', behind: ['raw.pix'] });
-  expect(error.match(/Conversion Error/g)).toHaveLength(1);
+  expect(error).toMatch(/transform raw.pix failed: .*Conversion Error/);
   expect((await lastro(['transform', 'list'], env)).stdout).toContain('behind: could not build raw.pix');
 
   await lake.put(
@@ -330,14 +331,14 @@ it('shows the notices of a domain that is built with new events', async () => {
   expect(notices).toContainEqual(expect.stringContaining('raw.pix gets other partitions'));
 });
 
-it("rebuilds the domains from the earlier events when a consolidation's rename is undone", async () => {
+it('stops a renamed consolidation, and goes on when the rename is undone', async () => {
   const total = async () => JSON.parse((await lastro(['sql', 'FROM gold.soma', '--json'], env)).stdout)[0].n;
   const file = 'config/consolidations.yml';
   const entry = await readFile(join(lake.folder, file), 'utf8');
   await rm(join(lake.folder, 'inbox/pix-1.json'));
   await lake.put(file, entry.replace('raw.events', 'raw.brutos'));
-  await lastro(passArgs, env);
-  expect(await total()).toBe(202);
+  expect((await lastro(passArgs, env)).stderr).toContain('lastro rename raw.events raw.brutos');
+  expect(await total()).toBe(203);
 
   expect(await pass()).toMatchObject({ exitCode: 0, behind: [] });
   expect(await total()).toBe(203);

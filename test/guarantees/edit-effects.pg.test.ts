@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { sqlFileEffects } from '../../src/lake/sql-models/sql-file/edit-effects.ts';
 import type { Gold } from '../../src/pipelines/definition/declaration.ts';
-import { goldEffects } from '../../src/pipelines/gold/edit-effects.ts';
+import { goldEffects } from '../../src/pipelines/definition/gold-effects.ts';
 import {
   buildByCommands,
   type Files,
@@ -110,7 +110,10 @@ it('an edit of each field of a derived table has its listed effect, and gives a 
   const before = { times: await buildTimes(lake), state: await lake.state() };
 
   await lake.edit(filesAt('edited'));
-  expect(await lake.pass()).toContainEqual(expect.stringContaining('gold.former is no longer refreshed'));
+  expect(await lake.pass()).toMatchObject({
+    isFailed: false,
+    notices: expect.arrayContaining([expect.stringContaining('gold.former is no longer refreshed')]),
+  });
   await lake.lastro('table', 'drop', 'gold.former', '--yes', '--force');
   const after = { times: await buildTimes(lake), state: await lake.state() };
 

@@ -12,6 +12,8 @@ export type Derived = {
   readonly readers: 'lake' | undefined;
   readonly zone: string | undefined;
   readonly declassify: string | undefined;
+  /** Whether the definition says `zona` for `zone`. */
+  readonly isMisspelt?: boolean;
 };
 
 export type Source = {
@@ -25,11 +27,12 @@ export type Source = {
 
 export type Definitions = {
   readonly source: Source;
+  readonly events: string;
   readonly inbox: string;
+  /** The installation's zone. */
+  readonly zone: string | undefined;
   readonly derived: readonly Derived[];
 };
-
-export const eventsTable = 'gold.eventos';
 
 export const records = [1, 2, 3, 4, 5, 6].map((id) => ({
   id,
@@ -47,9 +50,12 @@ const sqlOf = ({ kind, columns }: Derived, source: Source): string => {
   return `SELECT ${list} FROM ${kind === 'domain' ? fromEvents : `silver.${source.name}`}`;
 };
 
+const zoneOf = ({ zone, isMisspelt }: Derived): Record<string, string | undefined> =>
+  isMisspelt ? { zona: zone ?? 'UTC' } : { zone };
+
 const sqlFile = (table: Derived, source: Source): string => {
-  const { key, partition, about, readers, zone, declassify } = table;
-  const headers = Object.entries({ key, partition, about, readers, zone, declassify }).filter(
+  const { key, partition, about, readers, declassify } = table;
+  const headers = Object.entries({ key, partition, about, readers, ...zoneOf(table), declassify }).filter(
     ([, value]) => value,
   );
   return [...headers.map(([name, value]) => `-- ${name}: ${value}`), sqlOf(table, source)].join('\n');
@@ -59,7 +65,7 @@ const pipelineFile = ({ source, derived }: Definitions, url: string): string => 
   const gold = derived
     .filter(({ kind }) => kind === 'gold')
     .map((table) => {
-      const { name, key, partition, about, readers, zone, declassify } = table;
+      const { name, key, partition, about, readers, declassify } = table;
       const incremental = partition && { column: partition };
       return {
         name,
@@ -67,7 +73,7 @@ const pipelineFile = ({ source, derived }: Definitions, url: string): string => 
         incremental,
         about,
         readers,
-        zone,
+        ...zoneOf(table),
         declassify,
         sql: sqlOf(table, source),
       };
@@ -97,7 +103,7 @@ const pipelineFile = ({ source, derived }: Definitions, url: string): string => 
 
 /** `gold.painel` reads the first derived table, whatever its kind and name. */
 export const filesOf = (definitions: Definitions, url: string): Files => {
-  const { source, inbox, derived } = definitions;
+  const { source, events, inbox, derived } = definitions;
   const folders = { domain: 'files/domains', transform: 'transforms/gold' };
   const sqlFiles = derived.flatMap((table) =>
     table.kind === 'gold' ? [] : [[`${folders[table.kind]}/${table.name}.sql`, sqlFile(table, source)]],
@@ -105,7 +111,7 @@ export const filesOf = (definitions: Definitions, url: string): Files => {
 
   return {
     [`pipelines/${source.name}.ts`]: pipelineFile(definitions, url),
-    'consolidations.yml': `${eventsTable}: { source: ${inbox}, cron: "0 3 1 1 *", domains: files/domains }`,
+    'consolidations.yml': `${events}: { source: ${inbox}, cron: "0 3 1 1 *", domains: files/domains }`,
     [`${inbox}/a.jsonl`]: records.map((record) => JSON.stringify(record)).join('\n'),
     'files/domains/README.md': '',
     'transforms/gold/painel.sql': `FROM gold.${derived[0]?.name}`,
@@ -123,10 +129,12 @@ const shapes = fc.shuffledSubarray(['uf', 'dia', 'valor'], { minLength: 1 }).cha
   }),
 );
 
+const zones = fc.constantFrom(undefined, 'America/Sao_Paulo', 'UTC');
+
 const settings = fc.record({
   about: optional('Sales by day'),
   readers: optional('lake' as const),
-  zone: optional('America/Sao_Paulo'),
+  zone: zones,
   declassify: optional('States are public'),
 });
 
@@ -147,7 +155,9 @@ export const firstDefinitions: fc.Arbitrary<Definitions> = fc
   .tuple(sources, fc.array(tables, { minLength: 5, maxLength: 5 }))
   .map(([source, derived]) => ({
     source: { name: 'vendas', ...source },
+    events: 'gold.eventos',
     inbox: 'files/inbox',
+    zone: undefined,
     derived: derived.map((table, at) => ({ ...table, name: `t${at}` })),
   }));
 
@@ -159,10 +169,12 @@ export const edits = fc.oneof(
   { weight: 2, arbitrary: fc.record({ step: fc.constantFrom('rename', 'remove'), at }) },
   fc.record({ add: tables }),
   fc.record({ source: sources }),
-  fc.record({ move: fc.constantFrom('pipeline', 'inbox') }),
+  fc.record({ move: fc.constantFrom('pipeline', 'events', 'inbox') }),
+  fc.record({ change: fc.constant({ isMisspelt: true }), at }),
+  fc.record({ zone: zones }),
 );
 
-type Edit = typeof edits extends fc.Arbitrary<infer Each> ? Each : never;
+export type Edit = typeof edits extends fc.Arbitrary<infer Each> ? Each : never;
 
 /** `unique` makes new names, because a table that was kept keeps its name. */
 export const applyEdit = (definitions: Definitions, edit: Edit, unique: string): Definitions => {
@@ -173,10 +185,16 @@ export const applyEdit = (definitions: Definitions, edit: Edit, unique: string):
   if ('source' in edit) {
     return { ...definitions, source: { ...source, ...edit.source } };
   }
+  if ('zone' in edit) {
+    return { ...definitions, zone: edit.zone };
+  }
   if ('move' in edit) {
-    return edit.move === 'inbox'
-      ? { ...definitions, inbox: `files/inbox${unique}` }
-      : { ...definitions, source: { ...source, name: `vendas${unique}` } };
+    const moves = {
+      inbox: { inbox: `files/inbox${unique}` },
+      events: { events: `gold.eventos${unique}` },
+      pipeline: { source: { ...source, name: `vendas${unique}` } },
+    };
+    return { ...definitions, ...moves[edit.move] };
   }
 
   const edited = (table: Derived): Derived[] => {
@@ -190,3 +208,8 @@ export const applyEdit = (definitions: Definitions, edit: Edit, unique: string):
     derived: derived.flatMap((table, index) => (index === edit.at % derived.length ? edited(table) : table)),
   };
 };
+
+export const speltRight = (definitions: Definitions): Definitions => ({
+  ...definitions,
+  derived: definitions.derived.map(({ isMisspelt: _isMisspelt, ...table }) => table),
+});

@@ -176,7 +176,6 @@ it('ten days of passes, with a missed day, a kill and two at once, give the tabl
     'consolidate',
     'table_retention',
     'pipeline',
-    'pipeline_gold',
     'transform',
     'maintenance',
     'maintenance',
@@ -219,9 +218,9 @@ it('ten days of passes, with a missed day, a kill and two at once, give the tabl
     worker.kill();
     await worker.ended;
   };
-  await workUntil('gold', 'transform');
+  await workUntil('transform');
   await permanent.beginDay(10);
-  await workUntil('table_retention', 'gold', 'transform');
+  await workUntil('table_retention', 'transform');
 
   expect(await permanent.run(query)).toBe(tables);
 });

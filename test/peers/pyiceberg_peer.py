@@ -69,6 +69,8 @@ def main():
             "entries": table.inspect.entries().num_rows,
             "partitions": [shown(row["partition"]) for row in table.inspect.partitions().to_pylist()],
         }))
+    elif command == "count_metadata":
+        print(json.dumps({name: getattr(table.inspect, name)().num_rows for name in argument.split(",")}))
     elif command == "append":
         rows = json.loads(argument)
         for row in rows:

@@ -33,22 +33,24 @@ const mandates = [
 const pipelines = [
   ...['errors.ts', 'fault-injection.ts', 'definition', 'database', 'cdc', 'define.ts', 'sources'],
   ...['extract', 'sample', 'types.ts', 'table-files.ts', 'session.ts', 'runs.ts', 'registry.ts'],
-  ...['streams', 'sql-lineage', 'schema', 'capture', 'quality', 'gold', 'transform', 'compare'],
+  ...['streams', 'sql-lineage', 'schema', 'capture', 'quality', 'transform', 'compare'],
   ...[
     'empty-windows.ts',
     'due-windows.ts',
     'due-checks.ts',
     'missing-windows.ts',
     'lost-keys.ts',
+    'pipeline-tables.ts',
     'outdated',
+    'gold',
   ],
-  ...['changed-source.ts', 'built-in-use.ts'],
-  ...['pipeline-tables.ts', 'worker-folder.ts', 'monitoring', 'due-runs.ts', 'load-window.ts', 'run.ts'],
+  ...['changed-source.ts', 'built-in-use.ts', 'dropping.ts', 'renaming.ts'],
+  ...['worker-folder.ts', 'monitoring', 'due-runs.ts', 'load-window.ts', 'run.ts'],
   ...['plan.ts', 'rollback.ts', 'lineage', 'dependencies.ts', 'earlier-tables.ts', 'jobs.ts', 'commands'],
 ];
 
 const lake = [
-  ...['result-rows.ts', 'iceberg', 'descriptions.ts', 'limits.ts'],
+  ...['result-rows.ts', 'iceberg', 'zone.ts', 'descriptions.ts', 'limits.ts'],
   ...['cache', 'file-cache.ts', 'scan.ts', 'scan-groups.ts', 'parquet', 'layouts'],
   ...['query', 'http-schema.ts', 'model-registry', 'lineage', 'policies'],
   ...['engines', 'results'],

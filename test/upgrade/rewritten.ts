@@ -29,6 +29,14 @@ const rewritten: Partial<Record<Version, string[]>> = {
   // Marks every model of these releases for one rebuild.
   '0.9.0': ['public.sql_models.correction'],
   '0.11.0': [
+    // The runs of gold tables become those of transforms, and the failures of the former kinds of job are retired.
+    'public.runs.kind',
+    'public.runs.subject',
+    'public.runs.input',
+    'public.runs.details',
+    // The next run gives the windows their new fingerprint.
+    'public.pipeline_sets.fetched_as',
+    'public.pipeline_silver.compared_request',
     // Only guarded a rollback.
     'public.lastro_migrations.compatible',
     'public.lastro_migrations.name',

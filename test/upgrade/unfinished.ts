@@ -45,7 +45,7 @@ const waitingFor = (lastro: Lastro, key: string, reason: string) =>
  */
 const silverRuns = async (lastro: Lastro) => {
   const [{ lastRuns }] = JSON.parse((await lastro.run('pipeline', 'status', 'bcb_sgs', '--json')).stdout);
-  return lastRuns.filter(({ kind }) => kind !== 'gold');
+  return lastRuns.filter(({ kind }) => kind !== 'gold' && kind !== 'transform');
 };
 
 const runTwoBackfills = async (old: Lastro) => {

@@ -1,5 +1,5 @@
 import { readFile } from 'node:fs/promises';
-import { findTable } from '../../lake/lake.ts';
+import { findTable, refreshReaders } from '../../lake/lake.ts';
 import { type CliContext, write, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
@@ -60,7 +60,8 @@ export const replayCommand = (context: CliContext, options: QuarantineOptions): 
     const { pieces, rows, stillBad, runId } = replayed;
     const isFiltered = Boolean(options.id ?? options.reason ?? options.key ?? options.run);
     const text = `Replayed ${plainCount(pieces, 'entry', 'entries')} into ${plainCount(rows, 'row')}${runId === null ? '' : ` (${runId})`}; ${stillBad.length} remain in quarantine${isFiltered ? ' among those selected' : ''}`;
-    await writeOutput(context, options.json, replayed, text);
+    const stale = await refreshReaders(context, deps, [options.table]);
+    await writeOutput(context, options.json, { ...replayed, ...stale.fields }, text + stale.text);
 
     if (stillBad.length > 0) {
       const dismissing = `lastro quarantine dismiss --table ${options.table} --id ID --note TEXT`;

@@ -15,6 +15,7 @@ import type { Plan } from '../plan.ts';
 import { openProgress } from '../progress.ts';
 import type { Readers } from '../reading/pool.ts';
 import { rememberedSchema } from '../remembered.ts';
+import { formerEntries, refuseRenamedEvents } from '../renaming.ts';
 import { parsePartitionBy } from '../writing/tables.ts';
 import { inputOf, type RunOptions } from './options.ts';
 
@@ -79,6 +80,13 @@ export const runOnce = (
   return withDeps(context, options, async (deps) => {
     const progress = openProgress(context.stderr);
     try {
+      const former = options.hasEntry ? await formerEntries(deps.pool, context.config()) : [];
+      await refuseRenamedEvents(
+        deps,
+        { ...request.input, table: started.table, source: started.source.url },
+        former,
+      );
+
       const { schemas, schemaPath } = await chooseSchemas(deps, started.table, options);
       const consolidated = await consolidate(
         { ...deps, schemas, limits: started.limits, report: progress },

@@ -1,4 +1,4 @@
-import { staleReaders } from '../../lake/lake.ts';
+import { refreshReaders } from '../../lake/lake.ts';
 import { type CliContext, write, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { findRun, listRuns, type Run } from '../../platform/jobs/runs.ts';
@@ -58,7 +58,7 @@ export const rollbackCommand = async (
 
     const action = dryRun ? `Dry run: rolling back ${runId} would remove` : `Rolled back ${runId}: removed`;
     const text = `${action} ${plainCount(undone.rows, 'row')} from ${undone.table} and ${plainCount(undone.quarantined, 'quarantine entry', 'quarantine entries')}.`;
-    const stale = await staleReaders(deps, dryRun ? [] : [undone.table]);
+    const stale = await refreshReaders(context, deps, dryRun ? [] : [undone.table]);
     await writeOutput(context, json, { ...undone, ...stale.fields }, text + stale.text);
   });
 

@@ -38,7 +38,8 @@ export const addScheduleCommand = async (
   parseTableName(table);
   const source = await openSource(location, s3Options(context.config()));
   if (partition !== undefined) parsePartitionBy(partition);
-  if (domains !== undefined) await loadDomains(domains);
+  const invalid = (domains === undefined ? [] : await loadDomains(domains)).find(({ fault }) => fault);
+  if (invalid?.fault) throw new ExpectedError(invalid.fault);
   if (schema !== undefined) await loadEventSchemas(schema);
   const input = inputOf(source.url, table, options);
   await withJobs(context, (jobs) => scheduleRun(jobs, consolidateRun, { cron, input }));

@@ -67,8 +67,9 @@ it('fails the run if a domain fails, and names the bad file and what was committ
   await expect(
     fixture.run({ domains: [domain('contas', 'id', `SELECT ${fields} FROM events`)] }),
   ).rejects.toThrow(/^domain contas: .*the value is in b\.json#0.*committed 2 new events/);
-  expect(await listRuns(fixture.deps.pool, { limit: 1 })).toMatchObject([
-    { state: 'failed', counts: { rows: 2 } },
+  expect(await listRuns(fixture.deps.pool, { limit: 2 })).toMatchObject([
+    { kind: 'transform', state: 'failed' },
+    { kind: 'consolidate', state: 'done', counts: { rows: 2 } },
   ]);
 });
 

@@ -1,14 +1,15 @@
 import {
+  type BindDeps,
   type Change,
   type Dialect,
   lower,
-  type ModelDeps,
+  type SqlFile,
   type SqlModel,
   sqlTokens,
   traceColumns,
 } from '../../lake/lake.ts';
 import { quoteText } from '../../platform/duckdb/session.ts';
-import type { Domain } from './models.ts';
+import { connectDecimalMacro } from './connect-decimal.ts';
 
 export const grouping = 'ingestion day';
 
@@ -45,14 +46,14 @@ const unwrapped = (events: string, applies = 'true'): string => {
 const unwrappedIn = (events: string, topics: readonly string[]): string =>
   `SELECT * EXCLUDE (element) FROM (${unwrapped(events, `coalesce(topic, '') IN (${topics.map(quoteText).join(', ')})`)}) e`;
 
-/** The relation `events` that a domain reads. `exceptRun` leaves out the events of one run. See wrapped-topics.ts for `wrapped`. */
+/** The relation `events` that a domain reads. See wrapped-topics.ts for `wrapped`. */
 export const eventsInput = (
   table: string,
-  { unwrap, zone }: Domain,
-  { exceptRun, wrapped = [] }: { exceptRun?: string | undefined; wrapped?: readonly string[] } = {},
+  { unwrap, wrapped = [] }: { unwrap?: boolean; wrapped?: readonly string[] } = {},
 ): NonNullable<SqlModel['input']> => ({
   name: 'events',
   table,
+  macros: connectDecimalMacro,
   filter: (days) =>
     days
       ? [
@@ -61,33 +62,26 @@ export const eventsInput = (
         ]
       : [],
   select: (rows, dialect, days) => {
-    // Without a zone, SQL sessions use UTC on every engine.
-    const day = `CAST(ingested_at${zone === undefined ? '' : " AT TIME ZONE 'UTC'"} AS DATE)`;
-    const conditions = [
-      days ? `${day} IN (${days.map((each) => `DATE ${quoteText(each)}`).join(', ')})` : 'true',
-      exceptRun === undefined ? 'true' : `run_id <> ${quoteText(exceptRun)}`,
-    ];
+    const day = "CAST(ingested_at AT TIME ZONE 'UTC' AS DATE)";
+    const condition = days
+      ? `${day} IN (${days.map((each) => `DATE ${quoteText(each)}`).join(', ')})`
+      : 'true';
 
-    const events = `SELECT e.*, ${day} AS day${payloadSql[dialect]} FROM ${rows} e WHERE ${conditions.join(' AND ')}`;
+    const events = `SELECT e.*, ${day} AS day${payloadSql[dialect]} FROM ${rows} e WHERE ${condition}`;
     if (unwrap) return unwrapped(events);
     return wrapped.length > 0 ? unwrappedIn(events, wrapped) : events;
   },
 });
 
-type TraceDeps = Pick<ModelDeps, 'lake' | 'session'>;
-
 /** Only a plain copy of a column can be followed through groups and windows, so `day` is traced as one. */
 const traceDomain = (
-  { lake, session: { connection } }: TraceDeps,
+  { lake, session: { connection } }: BindDeps,
   table: string,
-  domain: Domain,
+  domain: SqlModel,
 ): ReturnType<typeof traceColumns> => {
   const select = (rows: string): string =>
     `SELECT e.*, ingested_at AS day, document AS payload, position AS element FROM ${rows} e`;
-  return traceColumns(
-    { lake, connection },
-    { sql: domain.sql, input: { ...eventsInput(table, domain), select } },
-  );
+  return traceColumns({ lake, connection }, { sql: domain.sql, input: { ...eventsInput(table), select } });
 };
 
 /**
@@ -95,7 +89,11 @@ const traceDomain = (
  * either be part of its key or be the same in all the events behind a row. In any other domain, a new event
  * can change any row.
  */
-export const isByIngestionDay = async (deps: TraceDeps, table: string, domain: Domain): Promise<boolean> => {
+export const isByIngestionDay = async (
+  deps: BindDeps,
+  table: string,
+  domain: SqlModel & Pick<SqlFile, 'refresh'>,
+): Promise<boolean> => {
   const { sql, key, refresh, zone } = domain;
   if (refresh === 'full' || (refresh && zone === undefined)) {
     return refresh === 'incremental';
@@ -118,9 +116,9 @@ export const isByIngestionDay = async (deps: TraceDeps, table: string, domain: D
 
 /** Whether a domain's result has a column. If its SQL cannot be traced, any name in the SQL counts. */
 export const hasColumn = async (
-  deps: TraceDeps,
+  deps: BindDeps,
   table: string,
-  domain: Domain,
+  domain: SqlModel,
   column: string,
 ): Promise<boolean> => {
   const words = sqlTokens(domain.sql).map((text) => text.replaceAll('"', ''));

@@ -1,12 +1,5 @@
 import { z } from 'zod';
-import {
-  loadTable,
-  type ModelDeps,
-  type ModelError,
-  type Predicate,
-  StrayRowError,
-  scan,
-} from '../../lake/lake.ts';
+import { loadTable, type ModelDeps, type ModelError, StrayRowError, scan } from '../../lake/lake.ts';
 import { allRows, quoteText } from '../../platform/duckdb/session.ts';
 
 /** Matches the value that one of DuckDB's conversion errors quotes. */
@@ -26,11 +19,7 @@ const adviceFor = (value: string, message: string): string => {
  * Describes a domain's failure in one line, since workers and incidents quote only the last line of a command's
  * output. If a value could not be converted, it names the newest file that has this value.
  */
-export const describeFailure = async (
-  deps: ModelDeps,
-  error: ModelError,
-  { table, filter }: { table: string; filter: Predicate | undefined },
-): Promise<string> => {
+export const describeFailure = async (deps: ModelDeps, error: ModelError, table: string): Promise<string> => {
   // DuckDB may quote a whole document, with its personal data.
   const line = error.message
     .replace(/'[{[].*[}\]]'(?= to )|(?<=numerical: )[{[].*[}\]]/s, '(a JSON value)')
@@ -41,7 +30,7 @@ export const describeFailure = async (
   const value = rejectedValue.exec(line)?.[2];
   if (value === undefined) return line;
 
-  using events = await scan(deps, await loadTable(deps.lake, table), { filter });
+  using events = await scan(deps, await loadTable(deps.lake, table));
   const [found] = await allRows(
     deps.session.connection,
     `SELECT object_key, position FROM ${events.relation} WHERE contains(document, ${quoteText(JSON.stringify(value))})

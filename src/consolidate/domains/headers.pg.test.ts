@@ -1,6 +1,5 @@
 // @module-tag slow
 
-import { hash } from 'node:crypto';
 import { expect, it } from 'vitest';
 import {
   type ConsolidateFixture,
@@ -51,31 +50,6 @@ it('partitions by a local day, and raises and resolves an alert, also in a rollb
   expect(await firingAlerts(fixture.deps.pool, 'kconnect.dias')).toEqual([]);
 });
 
-it('leaves the partitions of a table with Hive manifests as they are, and says so', async () => {
-  await fixture.put('a.jsonl', event(1, '2024-01-02T12:00:00Z'));
-  await fixture.run({ domains: [parseDomain('dias.sql', `-- key: dia\n${perDay}`)] });
-  await setHiveManifests(fixture.lake, await loadTable(fixture.lake, 'kconnect.dias'), true);
-
-  const notices: string[] = [];
-  const domains = [parseDomain('dias.sql', `-- key: dia\n-- partition: dia\n${perDay}`)];
-  await fixture.put('b.jsonl', event(2, '2024-01-03T12:00:00Z'));
-  await fixture.run({ domains, report: { notice: (notice) => notices.push(notice) } });
-
-  expect(await rowsOf('dias')).toEqual(['01-02 1', '01-03 1']);
-  expect(await partitionsOf('dias')).toEqual([]);
-  expect(notices).toContainEqual(expect.stringMatching(/dias.sql:2.*table hive kconnect.dias --off/));
-
-  await setHiveManifests(fixture.lake, await loadTable(fixture.lake, 'kconnect.dias'), false);
-  await fixture.put('c.jsonl', event(3, '2024-01-03T12:00:00Z'));
-  await fixture.run({ domains });
-  expect(await partitionsOf('dias')).toEqual(['dia']);
-
-  await setHiveManifests(fixture.lake, await loadTable(fixture.lake, 'kconnect.dias'), true);
-  await fixture.put('d.jsonl', event(4, '2024-01-03T12:00:00Z'));
-  await fixture.run({ domains });
-  expect(await partitionsOf('dias')).toEqual(['dia']);
-});
-
 it('says that the Hive table must be created again if an edit changes the partitions', async () => {
   await fixture.put('a.jsonl', event(1, '2024-01-02T12:00:00Z'));
   await fixture.run({ domains: [parseDomain('dias.sql', `-- key: dia\n-- partition: dia\n${perDay}`)] });
@@ -108,34 +82,14 @@ it('keeps events.day in UTC, and partitions by a local day of ingestion', async 
   expect(await partitionsOf('local')).toEqual(['day']);
 });
 
-it('rebuilds a domain once whose zone an earlier release ignored', async () => {
-  const text = `-- key: dia\n-- zone: America/Sao_Paulo\n${perDay}`;
-  const domain = parseDomain('dias.sql', text);
-  await fixture.put('a.jsonl', event(1, '2024-01-02T01:00:00Z'));
-  await fixture.run({ domains: [{ ...domain, zone: undefined, hash: hash('sha256', text) }] });
+it.each([
+  ['-- partition: daily', 'expected the column daily'],
+  ['-- zona: America/Sao_Paulo', 'Did you mean `-- zone:`?'],
+])('loads the events and builds the other domains beside one with %s', async (header, error) => {
+  const query = '-- key: day\nSELECT day, count(*)::INT AS n FROM events GROUP BY day';
+  const domains = [parseDomain('dias.sql', `${header}\n${query}`), parseDomain('outro.sql', query)];
+  await fixture.put('a.jsonl', event(1, ''));
 
-  const notices: string[] = [];
-  const request = { domains: [domain], report: { notice: (notice: string) => notices.push(notice) } };
-  await fixture.run(request);
-
-  expect(await rowsOf('dias')).toEqual(['01-01 1']);
-  expect((await fixture.run(request)).domains).toEqual([]);
-  expect(notices).toEqual([
-    expect.stringContaining('is rebuilt once: an earlier release ignored its `-- zone:`'),
-  ]);
+  await expect(fixture.run({ domains })).rejects.toThrow(error);
+  expect(await rowsOf('outro')).toHaveLength(1);
 });
-
-it.each(['daily', 'payload', 'N'])(
-  'builds a domain by ingestion day if `-- partition: %s` names no column',
-  async (name) => {
-    const text = `-- key: day\n-- partition: ${name}\nSELECT day, count(payload)::INT AS n FROM events GROUP BY day`;
-    const domain = parseDomain('dias.sql', text);
-    await fixture.put('a.jsonl', event(1, ''));
-    const notices: string[] = [];
-    await fixture.run({ domains: [domain], report: { notice: (notice) => notices.push(notice) } });
-
-    expect(await partitionsOf('dias')).toEqual(['day']);
-    expect(notices).toEqual([expect.stringContaining(`warning: dias.sql:2: \`-- partition: ${name}\``)]);
-    expect(domain.hash).toBe(hash('sha256', text));
-  },
-);

@@ -147,13 +147,11 @@ it("reads a schema as Confluent's registry gives it", async () => {
   expect(await reasonsOf({ 'pix.schema.json': {} }, [{ valor: 'n/d' }])).toEqual([undefined]);
 });
 
-it('names a schema that has checked no event', async () => {
+it('refuses a schema whose name is a near miss of a topic', async () => {
   const schemas = await schemasIn({ 'pedido.schema.json': schema });
   await fixture.put('pedidos+0+0000000000.json', '{"id":1}');
 
-  expect((await fixture.run({ schemas })).notices).toEqual([
-    expect.stringContaining('did you mean pedidos.schema.json?'),
-  ]);
+  await expect(fixture.run({ schemas })).rejects.toThrow('did you mean pedidos.schema.json?');
 });
 
 it("a registry's response whose schema cannot be resolved gets a notice, and the other schemas apply", async () => {

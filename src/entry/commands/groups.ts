@@ -120,6 +120,10 @@ export const commandSections: Record<string, Record<string, CommandGroup>> = {
       about: 'show what changed definitions would make of the stored data',
       load: async () => ({ register: (await import('../../plans/cli.ts')).registerPlan }),
     },
+    rename: {
+      about: 'give a pipeline or a consolidation a new name',
+      load: async () => ({ register: (await import('../../tables/cli.ts')).registerRename }),
+    },
     quarantine: {
       about: 'inspect and replay quarantined input',
       load: () => import('./quarantine/quarantine.ts'),

@@ -2,8 +2,8 @@ import { openPassAlerts } from '../../alerts/alerts.ts';
 import type { ActiveAlert } from '../../alerts/contract.ts';
 import { sendWaitingFeedback } from '../../consolidate/jobs.ts';
 import { maintenanceRun } from '../../lake/jobs.ts';
-import { goldRun, pipelineRun } from '../../pipelines/jobs.ts';
-import { loadPipelines, skippedPipelines } from '../../pipelines/pipelines.ts';
+import { checksRun, pipelineRun } from '../../pipelines/jobs.ts';
+import { loadPipelines, outdatedNotices, skippedPipelines } from '../../pipelines/pipelines.ts';
 import { type CliContext, withOpened } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { concludeRun, type RunFlags } from '../../platform/jobs/conclude-run.ts';
@@ -15,6 +15,7 @@ import { prepareWork } from '../../platform/jobs/work.ts';
 import { addressOf } from '../../platform/postgres/pool.ts';
 import { hasEmbeddedDatabase } from '../../recovery/recovery.ts';
 import { tableRetentionRun } from '../../tables/jobs.ts';
+import { transformRun } from '../../transforms/jobs.ts';
 import { behindCauses, knownFiles, recordedRemovals, tablesBehind } from '../../transforms/transforms.ts';
 import { allWork, type WorkDeps } from '../queues.ts';
 import { openJobDeps, prepareWorker } from './data-jobs.ts';
@@ -69,12 +70,13 @@ const doDueWork = async (
   const stopped = timeUp.aborted;
   const unsent = parts.config.KAFKA_BROKERS && !stopped ? await sendWaitingFeedback(deps, stopping) : [];
   const unapplied = stopped ? [] : await order.leftUndone();
+  const outdated = taken.includes(pipelineRun) ? await outdatedNotices(deps) : [];
   const { firing, incomplete } = await sendAlerts();
 
   // The Terraform example's alarm counts these lines.
   parts.log.info({ runs: runs.length, stopped }, 'pass finished');
 
-  const notices = await passNotices({ deps, taken, graph: order.graph, removedBefore });
+  const notices = await passNotices({ deps, taken, removedBefore });
   if (stopped) notices.push('Stopped at --max-minutes. The next pass continues.');
   if (parts.config.LASTRO_STREAMS?.length)
     notices.push('Streams (LASTRO_STREAMS) were not read: they need a permanent worker.');
@@ -91,19 +93,19 @@ const doDueWork = async (
     lacking,
     behind: [...behind].map(([table, sources]) => ({ table, behind: sources })),
     causes: await behindCauses(parts.db),
-    incomplete: [...firing.flatMap(stalledPipelines), ...unapplied, ...unsent, ...incomplete],
+    incomplete: [...firing.flatMap(stalledPipelines), ...outdated, ...unapplied, ...unsent, ...incomplete],
   };
 };
 
 /** The kinds that run in any first pass, since they have built-in schedules or definitions. */
-const builtInKinds = [tableRetentionRun, maintenanceRun, pipelineRun, goldRun].map(({ name }) => name);
+const builtInKinds = [tableRetentionRun, maintenanceRun, pipelineRun, checksRun].map(({ name }) => name);
 
 /**
  * In a new database, every schedule and definition is due.
  * @throws ExpectedError if there was none, which means that the scheduler did not pass the settings on
  */
 const requireDefinitions = async ({ db, config }: DataParts, { runs, stopped }: Passed): Promise<void> => {
-  const hasOwnRun = runs.some(({ kind }) => !builtInKinds.includes(kind));
+  const hasOwnRun = runs.some(({ kind }) => !builtInKinds.includes(kind) && kind !== transformRun.name);
   const hasFetched =
     runs.some(({ kind }) => kind === pipelineRun.name) && config.LASTRO_PIPELINES === undefined;
   const hasFiles = (await hasPart(db, 'pipeline-folder')) || (await knownFiles(db)).length > 0;

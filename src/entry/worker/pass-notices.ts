@@ -1,14 +1,13 @@
 /** What a pass says about the definitions and the installation. A notice about one run goes in that run's `forPass`. */
 
 import { pipelineRun } from '../../pipelines/jobs.ts';
-import { loadPipelines, notYetDue, outdatedNotices } from '../../pipelines/pipelines.ts';
+import { loadPipelines, notYetDue } from '../../pipelines/pipelines.ts';
 import { definitionWarnings } from '../../plans/plans.ts';
 import { withOpened } from '../../platform/cli/context.ts';
 import { explainBrokenFile } from '../../platform/cli/declared-files.ts';
 import type { Work } from '../../platform/jobs/work.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { maskText } from '../../shared/mask.ts';
-import type { LakeNode } from '../../transforms/transforms.ts';
 import { removalNotices } from '../../transforms/transforms.ts';
 import { deskWarnings } from '../desk-warnings.ts';
 import type { WorkDeps } from '../queues.ts';
@@ -17,8 +16,6 @@ export type FinishedPass = {
   readonly deps: WorkDeps;
   /** The work for which this pass has the settings. */
   readonly taken: readonly Work<WorkDeps>[];
-  /** Returns the lake's definitions, which are read once. A pass in which no table was due has not read them yet. */
-  readonly graph: () => Promise<readonly LakeNode[]>;
   /** The tables that had lost their definitions before this pass. */
   readonly removedBefore: readonly string[];
 };
@@ -32,7 +29,6 @@ const noticeSources: readonly NoticeSource[] = [
     return broken.map((file) => maskText(explainBrokenFile(file)));
   },
   async ({ deps, taken }) => (taken.includes(pipelineRun) ? notYetDue(deps) : []),
-  async ({ deps, taken }) => (taken.includes(pipelineRun) ? outdatedNotices(deps) : []),
   ({ deps, removedBefore }) => removalNotices(deps, removedBefore),
   ({ deps: { config, env, db, openLake } }) =>
     withOpened(openLake(), async ({ lake }) => {

@@ -32,7 +32,11 @@ const overdue = (what: string, minutes: number): string =>
 /** Starts the clock. Its timers are never cleared, since a hanging connection may also outlive the command. */
 export const startTimeLimit = (
   { stdout, stderr }: Pick<CliContext, 'stdout' | 'stderr'>,
-  { maxMinutes, json }: { readonly maxMinutes?: number; readonly json?: boolean | undefined },
+  {
+    once,
+    maxMinutes,
+    json,
+  }: { readonly once?: boolean; readonly maxMinutes?: number; readonly json?: boolean | undefined },
 ): TimeLimit => {
   const timeUp = new AbortController();
   const killing = new AbortController();
@@ -45,6 +49,14 @@ export const startTimeLimit = (
     stderr.write(`lastro: ${error}\n`);
     process.exit(1);
   };
+
+  // A custom source may call `process.exit(0)`, or wait for a promise that never settles.
+  const requireReport = (code: number): void => {
+    if (code !== 0) return;
+    stderr.write('lastro: the pass ended before its report\n');
+    process.exitCode = 1;
+  };
+  if (once) process.once('exit', requireReport);
 
   if (maxMinutes !== undefined) {
     const after = (minutes: number, act: () => void): void =>
@@ -59,6 +71,7 @@ export const startTimeLimit = (
     killing: killing.signal,
     onPrinted: () => {
       isPrinted = true;
+      process.off('exit', requireReport);
     },
   };
 };

@@ -47,6 +47,8 @@ export type ColumnOptions = {
   readonly known?: KnownColumns;
   /** The IANA zone of times that have no offset. */
   readonly timeZone?: PerColumn<string>;
+  /** Their zone in a query or a column of a declared type, if nothing else gives one. Default: UTC. */
+  readonly defaultZone?: string;
   /** Read a failed formula, such as `#DIV/0!`, as null. */
   readonly errorsAsNull?: boolean;
   readonly types?: PerColumn<ColumnType>;

@@ -183,14 +183,14 @@ const keptOrWidenedType = (
 };
 
 /**
- * Returns the time zone for a column's timestamps that have no UTC offset. If none is given, UTC is assumed
+ * Returns the time zone for a column's timestamps that have no UTC offset. If none is given, the default is assumed
  * only for an ad hoc query, or if the column's type was declared.
  * @throws FileError
  */
 const zoneOf = (
   subject: Subject,
   stated: string | undefined,
-  { purpose }: ColumnOptions,
+  { purpose, defaultZone = 'UTC' }: ColumnOptions,
 ): Pick<Column, 'timeZone' | 'note'> => {
   const { name, title, given, widens, known, profile } = subject;
   const { local } = profile.first;
@@ -198,7 +198,7 @@ const zoneOf = (
   if (!local) return {};
   if (timeZone) return { timeZone, note: `times without an offset read in ${timeZone}` };
   if (purpose === 'query' || (given && !widens))
-    return { timeZone: 'UTC', note: 'times without an offset read as UTC; see --time-zone' };
+    return { timeZone: defaultZone, note: `times without an offset read in ${defaultZone}; see --time-zone` };
   const problem = `${quoted(local.text)} in column ${quoted(title)} has no offset, unlike the column's other times; pass its zone, such as --time-zone America/Sao_Paulo`;
   throw new FileError('ambiguous', { name, line: local.line }, problem);
 };

@@ -58,13 +58,9 @@ const definedNodes = (node: LakeNode): DiagramNode[] => {
     }
     case 'consolidation':
       return importNodes({ kind: 'consolidate', name: table });
-    case 'domain':
-      return [tableNode(table, { kind: 'consolidate', name: node.consolidation.input.table }, reads)];
-    case 'gold':
-      return [tableNode(table, { kind: 'gold', name: node.gold.gold.name }, reads)];
-    case 'file':
-      // A file that may not write its table is in the graph under its path.
-      return table === node.file.table ? [tableNode(table, { kind: 'transform', name: table }, reads)] : [];
+    case 'transform':
+      // A definition that may not write its table is in the graph under its path.
+      return table === node.table ? [tableNode(table, { kind: 'transform', name: table }, reads)] : [];
   }
 };
 

@@ -77,7 +77,7 @@ const readDefinitions = async (deps: DiagramDeps, { flows }: StoredLake): Promis
 
   return graph.filter((node) => {
     if (node.kind === 'pipeline') return !unused.includes(node.pipeline.name);
-    return node.kind !== 'gold' || !unused.includes(node.gold.owner);
+    return node.kind !== 'transform' || !unused.includes(node.pipeline ?? '');
   });
 };
 

@@ -24,7 +24,7 @@ import { expireSnapshots, removeOrphans } from '../maintenance/expire.ts';
 import { maintainTables } from '../maintenance/maintain.ts';
 import { relocateTable } from '../maintenance/relocate.ts';
 import { transformOwner } from '../model-registry/model.ts';
-import { staleReaders } from '../model-registry/stale-readers.ts';
+import { refreshReaders } from '../model-registry/stale-readers.ts';
 import { openCommandLake, withTable } from './dependencies.ts';
 import { rollBackTable } from './rollback.ts';
 
@@ -163,7 +163,7 @@ wrote to the table ends, and within a minute of any commit if a worker is runnin
         const before = found.metadata['current-snapshot-id'] ?? null;
         await rollBackTable(context, lake, { name, table: found, to });
         const text = `${name} is at snapshot ${to} (was ${before ?? 'empty'})`;
-        const stale = await staleReaders({ lake, pool: await context.postgres() }, [name]);
+        const stale = await refreshReaders(context, { lake, pool: await context.postgres() }, [name]);
         await writeOutput(context, json, { from: before, to, ...stale.fields }, text + stale.text);
       }),
     );

@@ -38,6 +38,7 @@ export const printDraftQuery = async (
   try {
     const batches = engine.query(sql, {
       guard,
+      timeZone: lake.zone?.name,
       signal: context.signal,
       maxRows: json ? undefined : maxPrintedRows,
     });

@@ -20,6 +20,7 @@ import { configuredPolicies } from '../policies/policies.ts';
 import type { CopyTarget, QueryOptions } from '../query/engine.ts';
 import type { Guard } from '../query/guard.ts';
 import type { ExportDeps } from '../results/export-query.ts';
+import { installationZone } from '../zone.ts';
 import { openCommandLake } from './dependencies.ts';
 import { type TextFormat, writers } from './sql-output.ts';
 
@@ -71,7 +72,7 @@ export const addSqlCommand = (program: Command, context: CliContext): void => {
     )
     .option(
       '--zone <zone>',
-      'the time zone in which the query cuts days, such as America/Sao_Paulo (default: UTC)',
+      'the time zone in which the query cuts days, such as America/Sao_Paulo (default: LASTRO_ZONE; UTC on Athena)',
       zoneOption,
     )
     .option('--timeout <seconds>', 'cancel the query after this time', positiveOption)
@@ -93,7 +94,7 @@ Examples:
   lastro sql --json "SELECT * FROM kconnect.events WHERE ingested_at >= DATE '2026-11-01' LIMIT 10" | jq '.[0]'
   lastro sql "SELECT * FROM gold.envelopes AT (VERSION => 5217643380914)"
   lastro sql --engine trino "SELECT * FROM gold.envelopes FOR VERSION AS OF 5217643380914"
-  lastro sql --zone America/Sao_Paulo "SELECT data_criacao::date AS dia, count(*) FROM gold.envelopes GROUP BY ALL"
+  lastro sql --zone America/Manaus "SELECT data_criacao::date AS dia, count(*) FROM gold.envelopes GROUP BY ALL"
   lastro sql --sheet Dezembro "SELECT sum(valor) FROM 'carteira.xlsx'"
   lastro sql --output ordens.parquet "SELECT * FROM ordens.ordens_arquivadas"
   lastro sql --output carteira.xlsx "FROM credito.carteira"
@@ -143,9 +144,11 @@ const runSql = async (context: CliContext, query: string | undefined, options: O
     const config = context.config();
     const engineName = options.engine ?? config.SQL_ENGINE;
     const opened = await commandLake.engine(engineName);
+    // Athena has no zone for a session.
+    const timeZone = options.zone ?? (engineName === 'athena' ? 'UTC' : installationZone(config).name);
     const reading = {
       workFolder: () => workFolder(config.LASTRO_HOME),
-      reader: readerOptions(options),
+      reader: { ...readerOptions(options), defaultZone: timeZone },
       notice: (text: string) => void stderr.write(`${text}\n`),
     };
     const engine =
@@ -153,7 +156,7 @@ const runSql = async (context: CliContext, query: string | undefined, options: O
     const limits = {
       signal,
       localFiles: true,
-      timeZone: options.zone,
+      timeZone,
       timeoutMs: options.timeout && options.timeout * 1_000,
       // Only DuckDB queries need this guard, which audits reads of columns with personal data. Trino and
       // Athena have their own access control and audit log.

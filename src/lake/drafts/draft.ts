@@ -109,6 +109,7 @@ export const openDraft = async (deps: ModelDeps): Promise<Draft> => {
 
   const lake: Lake = {
     ...openLake({ store, catalog: overlayCatalog(stored.lake.catalog), clock }),
+    zone: stored.lake.zone,
     limits,
     cache,
     // Declaring a table's personal columns records its links there. To screen rows, see `withErasures`.

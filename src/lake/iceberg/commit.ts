@@ -6,6 +6,7 @@ import type { Store } from '../../platform/store/store.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { type Catalog, type CatalogEntry, formatTableName, type TableName } from './catalog.ts';
+import { withoutEmptiedSummaries } from './emptied-specs.ts';
 import { cacheMetadata, MetadataError, readMetadata, writeLocation } from './io.ts';
 import { formatMetadata, type TableMetadata } from './metadata.ts';
 import { countRetirable, retireMetadata, withoutOldest } from './retention.ts';
@@ -88,9 +89,10 @@ export const commitTable = async (
   let failure: unknown;
   const tryCommit = async (): Promise<(CurrentTable & { readonly changed: boolean }) | null> => {
     const current = await requireCurrent(deps, name, tx);
-    const next = await build(current);
-    if (!next) return { ...current, changed: false };
+    const built = await build(current);
+    if (!built) return { ...current, changed: false };
 
+    const next = await withoutEmptiedSummaries(deps.store, current.metadata, built);
     const shortened = withoutOldest(next, deps.clock());
     const isHeld =
       shortened !== next && (await deps.holds?.mayShorten({ name, metadata: next }, shortened, tx)) === false;

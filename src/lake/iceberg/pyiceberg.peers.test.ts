@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { writeBranch } from '../../../test/services/builders/branches.ts';
 import { type LakeFixture, openLakeFixture } from '../../../test/services/builders/lake-fixture.ts';
+import { buildRepartitioned, metadataTables } from '../../../test/services/builders/repartitioned.ts';
 import { openPyIceberg, type PyIceberg } from '../../../test/services/servers/pyiceberg.ts';
 import { openFileCache } from '../file-cache.ts';
 import { dropExpiredBranches } from '../maintenance/branches.ts';
@@ -178,4 +179,11 @@ describe('PyIceberg on the same catalog', () => {
     const { partitions } = (await py('inspect', name)) as { partitions: Row[] };
     expect(partitions).toContainEqual({ at_day: '2026-11-25', area: 'A', id_bucket: expect.any(Number) });
   });
+});
+
+it("reads the metadata tables after a transform's partition column is replaced", async () => {
+  await buildRepartitioned(desk);
+
+  const counts = await py('count_metadata', 'layout.edited', metadataTables.join());
+  expect(counts).toMatchObject({ files: 2, partitions: 2, snapshots: 2, all_files: 6 });
 });

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { type LakeFixture, openLakeFixture } from '../../../test/services/builders/lake-fixture.ts';
+import { buildRepartitioned, metadataTables } from '../../../test/services/builders/repartitioned.ts';
 import { openSpark, type Spark } from '../../../test/services/servers/spark.ts';
 import { openFileCache } from '../file-cache.ts';
 import { compactTable } from '../maintenance/compact.ts';
@@ -144,4 +145,12 @@ describe('Spark with Java’s JdbcCatalog', () => {
     });
     expect(pruned.files).toHaveLength(1);
   });
+});
+
+it("reads the metadata tables after a transform's partition column is replaced", async () => {
+  await buildRepartitioned(desk);
+
+  for (const name of metadataTables) {
+    expect(await spark.sql(`SELECT * FROM lastro.layout.edited.${name}`), name).not.toEqual([]);
+  }
 });

@@ -16,6 +16,9 @@ import type { Column } from './schema/schema.ts';
 /** The size of a file cache in bytes, and the folder of DuckDB's extensions. */
 export type CacheSettings = { readonly maxBytes: number; readonly extensions: string };
 
+/** `isStated` is false for the default of LASTRO_ZONE. */
+export type InstallationZone = { readonly name: string; readonly isStated: boolean };
+
 /**
  * The lake: the object store for its files and the catalog of its tables. Created once at the entry point and
  * passed down.
@@ -26,6 +29,8 @@ export type Lake = {
   /** Location under which new tables are put: `<store url>/warehouse`. */
   readonly warehouse: string;
   readonly clock: () => Date;
+  /** If absent, SQL that names no zone runs in UTC. */
+  readonly zone?: InstallationZone | undefined;
   /** DuckDB resource limits for jobs that write to the lake. Default: those of `openDuckDb`. */
   readonly limits?: Omit<DuckOptions, 'temporaryParent'>;
   /** If absent, file caches have no limit and read whole files. */

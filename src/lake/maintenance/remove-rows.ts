@@ -1,3 +1,4 @@
+import { inTimeZone } from '../../platform/duckdb/session.ts';
 /**
  * "Remove the rows where…": the one implementation behind `lastro table delete`, `lastro load --replace-by`, retention
  * periods and the `deleteWhere` change. `stageRemoval` does not commit, so a caller can add new rows to the same snapshot.
@@ -11,7 +12,7 @@ import { loadTable, overwriteFiles } from '../iceberg/tables.ts';
 import { streamDataFiles } from '../parquet/stream-writer.ts';
 import { scanPlan } from '../scan.ts';
 import { type RewriteDeps, retryConflicts } from './compact.ts';
-import { countRows, eachFileWith, queryInGroups } from './matching-files.ts';
+import { countRows, eachFileWith, filesWith, queryInGroups } from './matching-files.ts';
 import { changedFiles, removalsOf } from './removed-rows.ts';
 
 /** The key, in a snapshot's summary, of the number of rows that a user's deletion or correction removed. */
@@ -51,23 +52,35 @@ export const stageRemoval = async (
   plan: ScanPlan,
   condition: string,
   signal?: AbortSignal,
+  timeZone?: string,
 ): Promise<RowRemoval> => {
+  const { connection } = deps.session;
+  const inZone = <T>(work: () => Promise<T>): Promise<T> => inTimeZone(connection, timeZone, work);
   const stays = `(${condition}) IS NOT TRUE`;
   const replace: LiveFile[] = [];
   const written: DataFile[] = [];
   let rowsBefore = 0;
 
   // One file at a time, so that a large deletion needs working space for only one file.
-  for await (const hit of eachFileWith(deps, plan, condition)) {
+  const hits = timeZone
+    ? await inZone(() => filesWith(deps, plan, condition))
+    : eachFileWith(deps, plan, condition);
+  for await (const hit of hits) {
     signal?.throwIfAborted();
     const one = { ...plan, files: [hit] };
-    const [total = 0, kept = 0] = await countRows(deps, one, ['true', stays]);
+    const [total = 0, kept = 0] = await inZone(() => countRows(deps, one, ['true', stays]));
     rowsBefore += total;
     replace.push(hit.file);
     if (kept === 0) continue;
 
     using old = await scanPlan(deps, one);
-    written.push(...(await streamDataFiles(deps, plan.table, `(FROM ${old.relation} WHERE ${stays})`)));
+    let rows = `(FROM ${old.relation} WHERE ${stays})`;
+    if (timeZone) {
+      // Partitions are computed in UTC, so the files are written outside the zone.
+      await inZone(() => connection.run(`CREATE OR REPLACE TABLE kept_rows AS ${rows}`));
+      rows = 'kept_rows';
+    }
+    written.push(...(await streamDataFiles(deps, plan.table, rows)));
   }
   return { rows: rowsBefore - rowsIn(written), replace, with: written };
 };

@@ -16,7 +16,7 @@ export type Dialect = (typeof dialects)[number];
  */
 export type Groups = readonly string[] | null;
 
-/** The value of the owner property on tables that transforms build. It is also the `kind` of a transform's runs. */
+/** The value of the owner property on the tables of LASTRO_TRANSFORMS. It is also the `kind` of every build's run. */
 export const transformOwner = 'transform';
 
 /**
@@ -39,6 +39,10 @@ export type SqlModel = {
   readonly sql: string;
   /** The time zone in which the SQL and its tests cut days. Default: UTC. */
   readonly zone?: string | undefined;
+  /** Set if the definition names no zone, and so has this one. */
+  readonly installationZone?: string | undefined;
+  /** True if the rows are known to be the same in every zone. It is examined only after a change of the installation's. */
+  readonly ignoresZone?: boolean;
   /** By default the SQL is DuckDB's, and is translated for the configured engine; see `chooseEngine`. */
   readonly dialect?: Dialect | undefined;
   /** Hash of the model's definition. If it changes, the table is rebuilt. */
@@ -84,6 +88,8 @@ export type SqlModel = {
   readonly input?: {
     readonly name: string;
     readonly table: string;
+    /** SQL that defines macros for reading the input. */
+    readonly macros?: string;
     /** The tables and views that the SQL names besides this input. */
     readonly otherTables?: readonly string[];
     /**

@@ -1,23 +1,12 @@
+import type { CliContext } from '../../platform/cli/context.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
-import { ownerProperty } from '../iceberg/governance.ts';
 import type { Lake } from '../iceberg/table.ts';
 import { findTable } from '../iceberg/tables.ts';
-import { transformOwner } from './model.ts';
 import { keptTables, removedDefinitionsSql } from './removed-definitions.ts';
 import { dependentModels, staleModels } from './staleness.ts';
 
 /** What a rollback or a backfill adds to its JSON and to its text. Both are empty if no table is stale. */
 export type StaleReaders = { readonly fields: { stale?: string[] }; readonly text: string };
-
-const refreshAdvice = (owners: readonly string[]): string => {
-  if (owners.every((owner) => owner === transformOwner)) return 'run `lastro transform run`';
-
-  const hasDomains = owners.some((owner) => owner.startsWith('domains of '));
-  const unscheduled = hasDomains
-    ? '. Domains without a schedule first need `lastro consolidate` with --domains'
-    : '';
-  return `run \`lastro worker --role data --once\`${unscheduled}`;
-};
 
 /**
  * Names the tables that are derived from these, directly or not, and do not have their latest change yet. A table
@@ -37,14 +26,26 @@ export const staleReaders = async (
   const marks = await staleModels(pool);
   const marked = (await readersOf(tables)).filter((name) => marks.has(name));
 
-  const owners = new Map<string, string>();
+  const stale: string[] = [];
   for (const name of new Set([...marked, ...(await readersOf(marked))])) {
-    const table = await findTable(lake, name);
-    if (table) owners.set(name, table.metadata.properties[ownerProperty] ?? '');
+    if (await findTable(lake, name)) stale.push(name);
   }
-  if (owners.size === 0) return { fields: {}, text: '' };
+  if (stale.length === 0) return { fields: {}, text: '' };
 
-  const stale = [...owners.keys()];
-  const text = `\nNow stale: ${stale.join(', ')}. To refresh them, ${refreshAdvice([...owners.values()])}.`;
+  const text = `\nNow stale: ${stale.join(', ')}. To refresh them, run \`lastro transform run\` with their definitions.`;
   return { fields: { stale }, text };
+};
+
+/** After a rollback or a replay: refreshes the downstream tables whose definitions are at hand, and names the others. */
+export const refreshReaders = async (
+  { refreshDownstream }: Pick<CliContext, 'refreshDownstream'>,
+  deps: { lake: Lake; pool: Db },
+  tables: readonly string[],
+): Promise<StaleReaders> => {
+  const before = await staleReaders(deps, tables);
+  if (!before.fields.stale || !refreshDownstream) return before;
+
+  const lines = await refreshDownstream(before.fields.stale);
+  const { fields, text } = await staleReaders(deps, tables);
+  return { fields, text: lines.map((line) => `\n${line}`).join('') + text };
 };

@@ -49,6 +49,8 @@ export type Staleness = {
    * refreshed incorrectly. Any other partition that the rebuild changes is reported as `corrected`.
    */
   readonly explained?: readonly string[];
+  /** True if the installation's time zone has changed, and the rows depend on it. */
+  readonly isRezoned?: boolean;
   /** Why the rows that an earlier release stored may be wrong. */
   readonly correction?: string;
   /** True if only rows of its sources changed, in commits that did not name the partitions. */
@@ -57,12 +59,13 @@ export type Staleness = {
   readonly baseline?: Baseline | undefined;
 };
 
-type State = Pick<SqlModel, 'table' | 'hash' | 'incremental'>;
+type State = Pick<SqlModel, 'table' | 'hash' | 'incremental' | 'installationZone' | 'ignoresZone'>;
 
 /** Returns the partitions that a model must recompute, or undefined if it is up to date. */
 export const readStaleness = async (db: Db, model: State): Promise<Staleness | undefined> => {
   const { rows } = await db.query<{
     hash: string | null;
+    zone: string;
     unknown: boolean;
     may_have_drifted: boolean;
     correction: string | null;
@@ -70,7 +73,7 @@ export const readStaleness = async (db: Db, model: State): Promise<Staleness | u
     group_key: string | null;
     version: string | null;
   }>(
-    `SELECT hash, reads IS NULL AS unknown, may_have_drifted, correction, baseline, group_key, version
+    `SELECT hash, zone, reads IS NULL AS unknown, may_have_drifted, correction, baseline, group_key, version
      FROM sql_models LEFT JOIN sql_model_stale USING (table_name) WHERE table_name = $1`,
     [model.table],
   );
@@ -79,6 +82,11 @@ export const readStaleness = async (db: Db, model: State): Promise<Staleness | u
   const [state] = rows;
   if (!state?.hash) return whole('this is its first build');
   if (state.hash !== model.hash) return whole('its definition changed');
+
+  const { installationZone: zone = state.zone, ignoresZone } = model;
+  if (zone !== state.zone && !ignoresZone) {
+    return { ...whole(`the time zone changed from ${state.zone} to ${zone}`), isRezoned: true };
+  }
   if (state.correction) return { ...whole('an earlier release built it'), correction: state.correction };
 
   const keys = rows.flatMap(({ group_key }) => group_key ?? []);
@@ -209,21 +217,10 @@ export const recordBuild = async (
   );
   await tx.query(
     `UPDATE sql_models SET hash = $2, built_at = statement_timestamp(), may_have_drifted = false, correction = NULL,
-       baseline = $3
+       baseline = $3, zone = coalesce($4, zone)
      WHERE table_name = $1`,
-    [model.table, model.hash, baseline ? JSON.stringify(baseline) : null],
+    [model.table, model.hash, baseline ? JSON.stringify(baseline) : null, model.installationZone],
   );
-};
-
-/**
- * Deletes the `sql_model_stale` rows that the current transaction created for these partitions, because it
- * has already recomputed them.
- */
-export const clearGroups = async (tx: Tx, { table }: State, groups: readonly string[]): Promise<void> => {
-  await tx.query('DELETE FROM sql_model_stale WHERE table_name = $1 AND group_key = ANY ($2)', [
-    table,
-    groups.map((group) => JSON.stringify(group)),
-  ]);
 };
 
 /** Marks a registered model as entirely stale, so that it is rebuilt in full. */

@@ -21,7 +21,7 @@ export type ReaderQuery = {
   readonly sql: string;
   readonly maxRows: number;
   readonly parameters?: readonly NamedValue[] | undefined;
-  readonly timeZone?: string;
+  readonly timeZone?: string | undefined;
 };
 
 export type ReaderQueryResult = {

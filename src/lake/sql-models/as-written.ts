@@ -24,8 +24,6 @@ export const reviewAsWritten = async (
   model: SqlModel,
   engine: OtherEngine['name'],
 ): Promise<Omit<Objections, 'hazard'>> => {
-  if (model.zone !== undefined) return { obstacle: 'it has a time zone' };
-
   try {
     const statements = await Array.fromAsync([model, ...(model.tests ?? [])], ({ sql }) =>
       parseStatement(deps.session.connection, sql),

@@ -14,7 +14,7 @@ import { type Groups, isTracked, ModelError, type SqlModel } from '../model-regi
 import { markModel } from '../model-registry/staleness.ts';
 import { scan } from '../scan.ts';
 import { checkResult } from './check-result.ts';
-import { floatingPointNotice, keptColumns, keptOrderNotice } from './columns.ts';
+import { floatingPointNotice, keptColumns } from './columns.ts';
 import { unknownDeclassified } from './declarations.ts';
 import { checkScope } from './incremental/check-scope.ts';
 import { choosePart, type Tracking } from './incremental/choose-part.ts';
@@ -130,11 +130,6 @@ const compute = async (
     const rows = await checkResult(model, result, part, scope);
     for (const text of unknownDeclassified(model, result.columns)) {
       deps.notice?.(text);
-    }
-
-    const keptOrder = keptOrderNotice(model, kept, result);
-    if (keptOrder) {
-      deps.notice?.(keptOrder);
     }
 
     const owned = held.move();

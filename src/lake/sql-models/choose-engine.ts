@@ -1,4 +1,5 @@
 /** Gathers the facts from which `planWays` decides where a model runs, and what each of its ways needs. */
+
 import { ExpectedError } from '../../platform/errors.ts';
 import { alteredColumns } from '../cluster/altered-columns.ts';
 import { icebergTypeOfTrino } from '../cluster/trino-sql.ts';
@@ -15,6 +16,7 @@ import { translateModel } from './translate-model.ts';
 import type { DecimalRule } from './translation/constructs/construct.ts';
 import { hazardNames } from './translation/hazards.ts';
 import { type Facts, planWays, type Way } from './ways.ts';
+import { modelUsesZone } from './zone-use.ts';
 
 export type Placement = {
   readonly engine: 'duckdb' | 'trino' | 'athena';
@@ -112,7 +114,8 @@ const examine = async (
   const applying = hazards.find((each) =>
     each === 'rounding' ? decimalRule === 'rounding' : each !== 'top',
   );
-  const hazard = applying && hazardNames[applying];
+  // Only a translation converts times.
+  const hazard = model.zone === undefined ? applying && hazardNames[applying] : 'a time zone';
   const doubt = hazards.includes('top') ? hazardNames.top : undefined;
   if (isVouchedFor) return { columns, hazard, doubt };
 
@@ -149,17 +152,23 @@ const examine = async (
 /** Plans a model's build. @throws ModelError; QueryError if the plan depends on an unavailable engine */
 export const chooseEngine = async (
   deps: ModelDeps,
-  model: SqlModel,
+  given: SqlModel,
   purpose: Purpose = 'build',
 ): Promise<Choice> => {
-  const { dialect, zone } = model;
-  const other = await otherEngine(deps, model);
-  if (dialect === 'trino') checkTrinoModel(model, other !== undefined);
+  const { dialect } = given;
+  const other = await otherEngine(deps, given);
+  if (dialect === 'trino') checkTrinoModel(given, other !== undefined);
+
+  const inheritsZone = other && given.zone !== undefined && given.installationZone !== undefined;
+  const ignoresZone = inheritsZone && !(await modelUsesZone(deps, given, given.tests));
+  const model = ignoresZone ? { ...given, zone: undefined } : given;
 
   const { reason, ...found }: Findings = other
     ? await examine(deps, model, other, purpose)
     : { needsDuckDb: true };
-  const ways = planWays({ ...found, dialect, hasZone: zone !== undefined });
+  // SQL that only the other engine accepts is in its dialect, so the installation's zone does not apply.
+  const hasZone = model.zone !== undefined && !(found.isRejectedByDuckDb && given.installationZone);
+  const ways = planWays({ ...found, dialect, hasZone });
   const placement: Placement =
     other && ways[0].way !== 'duckdb' ? { engine: other.name } : { engine: 'duckdb', reason };
   return { ...found, ...placement, ways, other };

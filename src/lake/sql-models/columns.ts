@@ -4,7 +4,7 @@ import type { SchemaChange } from '../iceberg/schema/evolution.ts';
 import { isPartitionSource, isSameType } from '../iceberg/schema/replace-columns.ts';
 import type { Column, Field } from '../iceberg/schema/schema.ts';
 import type { Table } from '../iceberg/table.ts';
-import { type SqlModel, transformOwner } from '../model-registry/model.ts';
+import type { SqlModel } from '../model-registry/model.ts';
 import type { ModelColumn, ModelResult } from './result.ts';
 
 /**
@@ -25,41 +25,26 @@ export const changedColumns = (columns: readonly Column[], table: Table): Schema
 };
 
 /**
- * Returns the columns for a model whose definition is unchanged. They are the query's, but
- * existing columns keep their order, because readers rely on it. Releases up to 0.3 stored a
- * sum of integers as a double; that type is kept while a double represents every value exactly.
+ * Returns the columns for a model whose definition is unchanged. They are the query's. Releases up to 0.3 stored a sum
+ * of integers as a double; that type is kept while a double represents every value exactly.
  */
 export const keptColumns = async (result: ModelResult, table: Table): Promise<ModelColumn[]> => {
+  const { fields } = currentSchema(table.metadata);
+  const columns = await Array.fromAsync(result.columns, async (column): Promise<ModelColumn> => {
+    const { name, type } = column;
+    const wasSum =
+      fields.some((old) => old.name === name && old.type === 'double') && isSameType(type, 'decimal(38,0)');
+    return wasSum && (await fitsDouble(result, name)) ? { name, type: 'double' } : column;
+  });
+
   // Iceberg cannot remove a column by which the table was once partitioned, so that one stays, with nulls.
-  const remaining = currentSchema(table.metadata).fields.filter(
-    (field) =>
-      result.columns.some(({ name }) => name === field.name) || isPartitionSource(table.metadata, field),
+  const lost = fields.filter(
+    (field) => !columns.some(({ name }) => name === field.name) && isPartitionSource(table.metadata, field),
   );
-  const stored = remaining.flatMap(({ name, type }) => (typeof type === 'string' ? [{ name, type }] : []));
-  const columns: ModelColumn[] = [];
-  for (const old of stored) {
-    const column = result.columns.find(({ name }) => name === old.name) ?? old;
-    const wasSum = old.type === 'double' && isSameType(column.type, 'decimal(38,0)');
-    columns.push(wasSum && (await fitsDouble(result, old.name)) ? old : column);
-  }
-  return [...columns, ...result.columns.filter(({ name }) => !stored.some((old) => old.name === name))];
-};
-
-/** Says so if `keptColumns` has another order than the query, as after an edit of the source of a `SELECT *`. */
-export const keptOrderNotice = (
-  { table, owner }: Pick<SqlModel, 'table' | 'owner'>,
-  kept: readonly Column[],
-  result: Pick<ModelResult, 'columns'>,
-): string | undefined => {
-  const wanted = result.columns.map(({ name }) => name);
-  const stored = kept.map(({ name }) => name).filter((name) => wanted.includes(name));
-  if (stored.every((name, at) => name === wanted[at])) {
-    return undefined;
-  }
-
-  const repair =
-    owner === transformOwner ? `run \`lastro transform run ${table} --rebuild\`` : 'edit its SQL';
-  return `${table} keeps the order of its columns, although its query now has another. To apply the new order, ${repair}`;
+  return [
+    ...columns,
+    ...lost.flatMap(({ name, type }) => (typeof type === 'string' ? [{ name, type }] : [])),
+  ];
 };
 
 const fitsDouble = async ({ rows, relation }: ModelResult, column: string): Promise<boolean> =>

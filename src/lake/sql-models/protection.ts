@@ -11,14 +11,14 @@ import { readPolicies } from '../policies/policies.ts';
 import { hasMasks, restrictsRows } from '../policies/table-policy.ts';
 import type { ModelDeps } from './result.ts';
 
-export const policiesOf = async ({ lake, pool }: ModelDeps): Promise<Policies> => ({
+export const policiesOf = async ({ lake, pool }: Pick<ModelDeps, 'lake' | 'pool'>): Promise<Policies> => ({
   ...(await (lake.erasures?.policies() ?? readPolicies())),
   modelSources: new Map((await registeredModels(pool)).map(({ table, reads }) => [table, reads])),
 });
 
 /** Returns the first of these tables that has a mask or a row filter, of its own or inherited. */
 export const firstProtected = async (
-  deps: ModelDeps,
+  deps: Pick<ModelDeps, 'lake' | 'pool'>,
   tables: readonly string[],
 ): Promise<string | undefined> => {
   const policies = await policiesOf(deps);

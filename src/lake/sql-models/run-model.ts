@@ -1,4 +1,5 @@
 /** Runs a model in the ways planned for it, until one succeeds. */
+
 import { quoteName } from '../../platform/duckdb/session.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { maskText } from '../../shared/mask.ts';
@@ -13,9 +14,11 @@ import { describeOnDuckDb, runOnDuckDb } from './on-duckdb.ts';
 import { decimalRuleOf, type OtherEngine } from './other-engine.ts';
 import { hasDecimalLiteral } from './pitfalls.ts';
 import type { ModelColumn, ModelDeps, ModelResult, Part } from './result.ts';
+import { sqlTokens } from './sql-file/tokens.ts';
 import { translateModel } from './translate-model.ts';
 import { firedGuard } from './translation/constructs/value.ts';
 import { type Failure, isOpen, type Way } from './ways.ts';
+import { modelUsesZone } from './zone-use.ts';
 
 /** The other engine failed on a translated model, at any step of its build. */
 class TranslationFailure extends QueryError {
@@ -106,6 +109,23 @@ const runTranslated = async (
 const withRemark = (error: ModelError, remark: string): ModelError =>
   new ModelError(error, `${error.problem}. ${remark}`, error.detail);
 
+/** Trino divides a double by zero without an error, where DuckDB and a translation give null. */
+const refuseInfinities = async (model: SqlModel, { columns, relation, rows }: ModelResult): Promise<void> => {
+  const divides = sqlTokens(model.sql).some((token) => token === '/' || token === '%');
+  const floats = divides ? columns.filter(({ type }) => type === 'double' || type === 'float') : [];
+
+  for (const { name } of floats) {
+    const isInRange = `abs(${quoteName(name)}) <= ${Number.MAX_VALUE}`;
+    const [found] = await rows(`SELECT 1 AS found FROM ${relation} WHERE NOT (${isInRange}) LIMIT 1`);
+    if (found) {
+      throw new ModelError(
+        model,
+        `${name} is infinite or NaN in a row; to get null, divide by nullif(DIVISOR, 0)`,
+      );
+    }
+  }
+};
+
 const runAsWritten = async (
   deps: ModelDeps,
   model: SqlModel,
@@ -128,6 +148,11 @@ const runAsWritten = async (
     }
     throw error;
   });
+  await refuseInfinities(model, result).catch(async (error: unknown) => {
+    await result[Symbol.asyncDispose]();
+    throw error;
+  });
+
   if (rejection && model.dialect === undefined) {
     deps.notice?.(
       `${model.label} ran untranslated, since only ${other.name} accepts it, so 7 / 2 is 3; declare the dialect trino to confirm`,
@@ -255,7 +280,7 @@ export const onBothEngines = async <T>(
 
   const { ways, reason, ...prepared } = await chooseEngine(deps, model);
   const isTranslated = ways.some(({ way }) => way === 'translated');
-  if (model.zone !== undefined && !isTranslated) return undefined;
+  if (model.zone !== undefined && !isTranslated && (await modelUsesZone(deps, model))) return undefined;
 
   await using local = await runOnDuckDb(deps, model, undefined).catch((error: unknown) => {
     if (!(error instanceof CacheLimitError)) throw error;

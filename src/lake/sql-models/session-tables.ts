@@ -13,6 +13,9 @@ import { toSql } from '../query/parse-tree/parser.ts';
 import { readInSession } from '../scan.ts';
 import type { ModelDeps, Part } from './result.ts';
 
+/** Views without rows need no `files`. */
+export type ViewDeps = Omit<ModelDeps, 'files' | 'pool'> & Partial<Pick<ModelDeps, 'files'>>;
+
 type Options = Pick<Part, 'narrow'> & {
   readonly held: AsyncDisposableStack;
   /** If true, the views have their columns but no rows. */
@@ -25,16 +28,17 @@ const chosen = (plan: ScanPlan, { empty, narrow }: Options): ScanPlan =>
   empty ? { ...plan, files: [] } : (narrow?.(plan) ?? plan);
 
 const holdFiles = async (
-  deps: ModelDeps,
+  deps: ViewDeps,
   plans: readonly ScanPlan[],
   { held }: Options,
 ): Promise<LocalPath> => {
+  const { files: cache } = deps;
   const files = plans.flatMap((plan) => plan.files);
-  return held.use(await readInSession(deps, files)).localPath;
+  return cache ? held.use(await readInSession({ ...deps, files: cache }, files)).localPath : (path) => path;
 };
 
 const createView = async (
-  { session }: ModelDeps,
+  { session }: ViewDeps,
   name: string,
   select: string,
   { held }: Options,
@@ -43,10 +47,18 @@ const createView = async (
   held.defer(async () => void (await session.connection.run(`DROP VIEW IF EXISTS ${name}`)));
 };
 
+/** Defines the macros that come with a model's input. */
+export const defineMacros = async (
+  { connection }: ModelDeps['session'],
+  { input }: SqlModel,
+): Promise<void> => {
+  if (input?.macros) await connection.run(input.macros);
+};
+
 const fullName = ({ namespace, table }: TableReference): string => lower(`${namespace}.${table}`);
 
 const showStatement = async (
-  deps: ModelDeps,
+  deps: ViewDeps,
   { sql, zone }: Query,
   statement: Statement,
   options: Options,
@@ -68,7 +80,7 @@ const showStatement = async (
 };
 
 /** Creates the views that a query reads, and returns the SQL to run. */
-export const showTables = async (deps: ModelDeps, query: Query, options: Options): Promise<string> => {
+export const showTables = async (deps: ViewDeps, query: Query, options: Options): Promise<string> => {
   const statement = await parseStatement(deps.session.connection, query.sql, { timeZone: query.zone });
   return showStatement(deps, query, statement, options);
 };
@@ -78,7 +90,7 @@ export const showTables = async (deps: ModelDeps, query: Query, options: Options
  * for the lake tables listed in `query.reads`.
  */
 export const showListedTables = async (
-  deps: ModelDeps,
+  deps: ViewDeps,
   query: Query & Pick<SqlModel, 'reads'>,
   options: Options,
 ): Promise<string> => {
@@ -98,7 +110,7 @@ export const showListedTables = async (
  * domain's `events`, that gets a view too.
  */
 export const showInputs = async (
-  deps: ModelDeps,
+  deps: ViewDeps,
   model: SqlModel,
   groups: Groups,
   options: Options,

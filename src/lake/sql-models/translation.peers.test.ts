@@ -25,6 +25,7 @@ import { loadTable } from '../iceberg/tables.ts';
 import { lineageProperty } from '../lineage/lineage.ts';
 import type { LakeEngine } from '../query/engine.ts';
 import { scan } from '../scan.ts';
+import { installationZone } from '../zone.ts';
 import { checkEngine } from './engine-check.ts';
 import { decimalRuleOf } from './other-engine.ts';
 
@@ -129,6 +130,19 @@ SELECT inicio FROM result ORDER BY inicio DESC`;
       await expectAsOnDuckDb('guia.a');
       await expectAsOnDuckDb('guia.b');
     }
+  });
+
+  it("takes a file's days in the installation's zone", async () => {
+    await using folder = await openTransforms(
+      { deps: { ...deps, lake: { ...deps.lake, zone: installationZone({ LASTRO_ZONE: undefined }) } } },
+      withCopy('zona/a', 'SELECT em::DATE::TEXT AS dia FROM zona.vendas'),
+    );
+    await folder.put('zona.vendas', "SELECT TIMESTAMPTZ '2027-02-28 22:30:00-03' AS em");
+    await folder.run();
+
+    expect(fallbacks()).toEqual([]);
+    expect(await fixture.rows('zona.a')).toEqual([{ dia: '2027-02-28' }]);
+    await expectAsOnDuckDb('zona.a');
   });
 
   it('builds the domains of the guide and the examples', async () => {

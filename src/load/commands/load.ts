@@ -5,7 +5,8 @@ import {
   openConfiguredLake,
   openLakeCache,
   parseTableName,
-  staleReaders,
+  refreshReaders,
+  zoneOfNewTimes,
 } from '../../lake/lake.ts';
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { openProgressLine } from '../../platform/cli/progress-line.ts';
@@ -171,7 +172,12 @@ export const loadCommand = async (
 
   await concludeRun(context, { flags }, async () => {
     const request = buildRequest(context, sources, flags);
-    const summary = await withDeps(context, (deps) => (flags.dryRun ? previewLoad : load)(deps, request));
+    const summary = await withDeps(context, async (deps) =>
+      (flags.dryRun ? previewLoad : load)(deps, {
+        ...request,
+        defaultZone: await zoneOfNewTimes(deps, request.table),
+      }),
+    );
     const { runId, files, alreadyLoaded, heldBack = [] } = summary;
     const statesReading = Object.values(request.reader ?? {}).some((value) => value !== undefined);
     const hasUnusedOptions = statesReading && files.length === 0 && alreadyLoaded.length > 0;
@@ -190,7 +196,7 @@ export const rollbackCommand = async (
 ): Promise<void> => {
   const { undone, stale } = await withDeps(context, async (deps) => {
     const undone = await rollbackLoad(deps, { runId, dryRun, signal: context.signal });
-    return { undone, stale: await staleReaders(deps, dryRun ? [] : [undone.table]) };
+    return { undone, stale: await refreshReaders(context, deps, dryRun ? [] : [undone.table]) };
   });
 
   const action = dryRun ? 'Dry run: would roll back' : 'Rolled back';

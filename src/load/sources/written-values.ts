@@ -30,7 +30,7 @@ export const writtenValues = async (
   { connection, folder }: DuckSession,
   relation: string,
   { title, name, text, type }: WrittenColumn,
-  { decimal, dateOrder, timeZone, centuryStart, known, scientific, signal }: InspectOptions,
+  { decimal, dateOrder, timeZone, defaultZone, centuryStart, known, scientific, signal }: InspectOptions,
   { separator, strict }: { readonly separator: ',' | '\t'; readonly strict?: boolean },
 ): Promise<{ column: Column; values: string }> => {
   const id = randomUUID();
@@ -41,7 +41,7 @@ export const writtenValues = async (
      COPY (SELECT id AS "#", text AS ${quoteName(title)} FROM ${texts}) TO ${quoteText(file.path)} (FORMAT csv, DELIMITER '${separator}', HEADER, FORCE_QUOTE *)`,
   );
   const options = {
-    ...{ decimal, dateOrder, timeZone, centuryStart, known, scientific, signal },
+    ...{ decimal, dateOrder, timeZone, defaultZone, centuryStart, known, scientific, signal },
     ...({ encoding: 'utf-8', separator, quote: '"', headerLine: 1, keepTotals: true } as const),
     aliases: () => ['#', name],
     types: { '#': 'long', ...(type && { [name]: type }) },

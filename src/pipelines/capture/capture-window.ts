@@ -8,8 +8,8 @@ import { openScreening } from '../../platform/privacy/screening.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
 import { newId } from '../../shared/ids.ts';
 import type { CustomSource, HttpSource, Pipeline, SourcePage } from '../definition/declaration.ts';
+import { type FetchedAs, fetchedAs } from '../definition/fetched-as.ts';
 import { requestBody } from '../definition/http-requests.ts';
-import { type FetchedAs, fetchedAs } from '../definition/request-hash.ts';
 import {
   type CadenceName,
   cadencesOf,

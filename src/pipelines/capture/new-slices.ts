@@ -1,6 +1,6 @@
 import type { Db } from '../../platform/postgres/pool.ts';
 import type { Pipeline, Slice } from '../definition/declaration.ts';
-import { declaredStart } from '../definition/request-hash.ts';
+import { declaredStart } from '../definition/fetched-as.ts';
 
 /**
  * Returns each slice's `{since}`. All slices share one cursor, which says nothing about a slice that the latest merged

@@ -21,5 +21,5 @@ export type CursorSourceOptions = SourceDatabase & {
 export const pgCursorSource = (options: CursorSourceOptions): CustomSource => ({
   ...tableSource(options),
   name: `postgres rows ${options.table} by ${options.cursor} less ${options.overlap}`,
-  definitionWarnings: unknownOptions('pgCursorSource', options, tableSourceOptions),
+  definitionErrors: unknownOptions('pgCursorSource', options, tableSourceOptions),
 });

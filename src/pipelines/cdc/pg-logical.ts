@@ -1,7 +1,9 @@
 import { withPostgres } from '../../platform/databases/postgres/connection.ts';
 import { formatLsn, parseLsn } from '../../platform/postgres/lsn.ts';
+import type { Effects } from '../../shared/edit-effect.ts';
 import { unknownOptions } from '../../shared/unknown-options.ts';
 import { parseTable } from '../database/pg-table.ts';
+import { databaseSettings } from '../database/request-settings.ts';
 import { columnChanges, tableLayout } from '../database/source-columns.ts';
 import {
   readRows,
@@ -42,6 +44,18 @@ export type LogicalSourceOptions = SourceDatabase & {
   /** An alert is raised if the slot retains more WAL than this on the source. Default 1 GiB. */
   readonly keptBytesLimit?: number;
 };
+
+export const logicalSourceEffects = {
+  urlFrom: 'reload',
+  table: 'reload',
+  exclude: 'later-runs',
+  readAs: 'later-runs',
+  publication: 'later-runs',
+  slot: 'later-runs',
+  pageRows: 'later-runs',
+  pageBytes: 'later-runs',
+  keptBytesLimit: 'later-runs',
+} satisfies Effects<LogicalSourceOptions>;
 
 /**
  * Cursor of the next page. After the slot is created, the table is read in key order, and then the WAL from
@@ -179,9 +193,9 @@ export const pgLogicalSource = (options: LogicalSourceOptions): CustomSource => 
     changesOnly: true,
     optionalFields: transactionFields,
     name: `postgres log ${options.table} publication ${options.publication} slot ${slot}`,
-    requestSettings: { table: options.table },
+    requestSettings: databaseSettings(logicalSourceEffects, options),
     databaseUrlFrom: options.urlFrom,
-    definitionWarnings: unknownOptions('pgLogicalSource', options, readOptions),
+    definitionErrors: unknownOptions('pgLogicalSource', options, readOptions),
     read: async (request) => {
       const { next, watermark, knownColumns, knownLayout } = request;
       const reading = readingFor(request);

@@ -1,4 +1,11 @@
-import { ancestry, describePlacement, loadTable, staleReaders } from '../../lake/lake.ts';
+import {
+  ancestry,
+  describePlacement,
+  loadTable,
+  refreshReaders,
+  staleReaders,
+  whyStale,
+} from '../../lake/lake.ts';
 import { type CliContext, write, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { keptOutWindows } from '../../platform/ledger/kept-out.ts';
@@ -16,16 +23,19 @@ import {
   readsFullLists,
 } from '../definition/windows.ts';
 import { backfillWindows, type DueWindow, dueWindows } from '../due-windows.ts';
-import { goldTable, isGoldStale } from '../gold/gold.ts';
+import { goldTable } from '../gold/gold.ts';
+import { goldGraph, goldOfPipeline } from '../gold/refresh.ts';
 import { canLoseKeys } from '../lost-keys.ts';
-import { isListOutdated, outdatedSets } from '../outdated/outdated.ts';
+import { isListOutdated, keepOutdated, outdatedSets } from '../outdated/outdated.ts';
 import { windowsToReload } from '../outdated/reload.ts';
+import { pipelineTables } from '../pipeline-tables.ts';
 import { changedGold, type PipelinePlan, snapshotDifference } from '../plan.ts';
 import { pipelineNamed } from '../registry.ts';
 import { rollbackPipeline } from '../rollback.ts';
-import { type RunOptions, runPipeline } from '../run.ts';
+import { type RunOptions, runPipeline, underLease } from '../run.ts';
 import { doneRuns, isModelChanged } from '../runs.ts';
 import { historyTable, silverTable } from '../schema/silver-tables.ts';
+import { withSession } from '../session.ts';
 import type { Difference } from '../transform/difference.ts';
 import type { PipelineDeps } from '../types.ts';
 import { showBackfill } from './backfill-text.ts';
@@ -40,6 +50,13 @@ import {
   withDeps,
 } from './run.ts';
 
+const hasStaleGold = (deps: PipelineDeps, pipeline: Pipeline): Promise<boolean> =>
+  withSession(deps, async (session) => {
+    const nodes = goldOfPipeline(await goldGraph(deps, session), pipeline);
+    const reasons = await Array.fromAsync(nodes, ({ transform }) => transform && whyStale(deps, transform));
+    return reasons.some(Boolean);
+  });
+
 /** `lastro pipeline plan` and `lastro pipeline run --dry-run` */
 export const planCommand = (
   context: CliContext,
@@ -53,8 +70,7 @@ export const planCommand = (
     const pipelines = await chosen(context, deps, names, { all: options.all === true || names.length === 0 });
     for (const pipeline of pipelines) {
       try {
-        if (layer === 'gold' && (await isGoldStale(deps.pool, deps.pipelines, pipeline)))
-          staleGold.add(pipeline.name);
+        if (layer === 'gold' && (await hasStaleGold(deps, pipeline))) staleGold.add(pipeline.name);
         plans.push(await previewRun(deps, pipeline, { ...options, cadence, layer }));
       } catch (error) {
         // If one pipeline cannot be planned, the dry-run plans of the others are still shown.
@@ -347,6 +363,19 @@ export const rollbackCommand = (
     });
     const holes = done.windows.map(({ cadence, from, to: end }) => `\n  hole: ${cadence} [${from}, ${end})`);
     const text = `Rolled ${name} back to its state ${done.to === null ? 'before the first run' : `after ${done.to}`}: ${done.undone.length} runs undone${holes.join('')}`;
-    const stale = await staleReaders(deps, [silverTable(name), historyTable(name)]);
+    const stale = await refreshReaders(context, deps, pipelineTables(name));
     await writeOutput(context, json, { ...done, ...stale.fields }, text + stale.text);
+  });
+
+/** `lastro pipeline keep` */
+export const keepCommand = (context: CliContext, name: string, { json }: { json?: boolean }): Promise<void> =>
+  withDeps(context, async (deps) => {
+    const pipeline = pipelineNamed(deps.catalogue, name);
+    const windows = await underLease(deps, pipeline, context.signal, () => keepOutdated(deps, pipeline));
+
+    const text =
+      windows === 0
+        ? `${name} has no outdated windows.`
+        : `Kept ${plainCount(windows, 'window')} of ${name} as fetched.`;
+    await writeOutput(context, json, { pipeline: name, windows }, text);
   });

@@ -104,6 +104,6 @@ describe('pipeline run --dry-run', () => {
   });
 
   it('rejects an unknown layer, as a real run does', async () => {
-    await expect(preview('--layer', 'bronze')).rejects.toThrow('--layer: expected silver or gold');
+    await expect(preview('--layer', 'bronze')).rejects.toThrow('--layer: expected silver, gold or checks');
   });
 });

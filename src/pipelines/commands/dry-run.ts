@@ -1,6 +1,7 @@
 import type { Pipeline } from '../definition/declaration.ts';
 import { type PipelinePlan, planPipeline } from '../plan.ts';
 import type { RunOptions } from '../run.ts';
+import { loadsSilver } from '../run.ts';
 import { silverTable } from '../schema/silver-tables.ts';
 import type { PipelineDeps } from '../types.ts';
 
@@ -10,8 +11,12 @@ export const previewRun = async (
   pipeline: Pipeline,
   { cadence, refill, rebuild, layer, limit }: Omit<RunOptions, 'signal' | 'windows'>,
 ): Promise<PipelinePlan> => {
-  const whole = await planPipeline(deps, pipeline, { cadence, refill, rebuild: rebuild && layer !== 'gold' });
-  if (layer === 'gold') {
+  const whole = await planPipeline(deps, pipeline, {
+    cadence,
+    refill,
+    rebuild: rebuild && loadsSilver(layer),
+  });
+  if (!loadsSilver(layer)) {
     // If the silver table's definition changed, omit the gold tables' row differences: they assume a silver
     // rebuild, which a gold-only run does not perform.
     const changes = whole.rebuild.length > 0 ? [] : whole.changes;

@@ -6,7 +6,7 @@ import type { Config } from '../../platform/config.ts';
 import type { DuckSession } from '../../platform/duckdb/session.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import type { Pipeline } from '../definition/declaration.ts';
-import { goldGraph, requireGold } from '../gold/gold-graph.ts';
+import { orderGold, requireGold } from '../gold/gold.ts';
 import { lineageText } from '../lineage/lineage-text.ts';
 import { locationsOf, runEvent } from '../lineage/openlineage.ts';
 import { type DerivedTable, lineageOf, pipelineLineage } from '../lineage/pipeline-lineage.ts';
@@ -37,7 +37,7 @@ export const lineageCommand = async (
   const all = await withSession({ stagingFolder }, async (session) => {
     const { connection } = session;
     const owner = pipelines.find(({ gold = [] }) => gold.some((table) => `gold.${table.name}` === name));
-    requireGold(await goldGraph(connection, pipelines), owner ?? { name });
+    requireGold(await orderGold(connection, pipelines), owner ?? { name });
 
     const isOwn = owner !== undefined || pipelines.some((each) => pipelineTables(each.name).includes(name));
     const withoutOthers = (error: unknown): undefined => {

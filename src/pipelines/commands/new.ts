@@ -1,5 +1,6 @@
 import { mkdir } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
+import { installationZone } from '../../lake/lake.ts';
 import { type CliContext, withOpened, writeOutput } from '../../platform/cli/context.ts';
 import { registerFile } from '../../platform/cli/registered-files.ts';
 import { connectionsOf } from '../../platform/connections/connections.ts';
@@ -10,7 +11,7 @@ import { plainCount } from '../../shared/wording/counted.ts';
 import type { Pipeline } from '../definition/declaration.ts';
 import { openTransport } from '../extract/http.ts';
 import { childTables } from '../sample/child-tables.ts';
-import { describeDates, proposedZone } from '../sample/date-windows.ts';
+import { describeDates } from '../sample/date-windows.ts';
 import { probeApi } from '../sample/probe.ts';
 import {
   definitionFor,
@@ -30,6 +31,7 @@ import { describeSchedule } from '../sample/schedule-note.ts';
 const example = (
   name: string,
   sandboxPort: number,
+  zone: string,
 ): string => `import { definePipeline, secret } from 'lastro';
 
 // A pipeline is one file. docs/data/pipelines.md explains every field.
@@ -58,7 +60,7 @@ export default definePipeline({
     retry: { tries: 5 },
   },
   // Time zone of the windows and of the dates in requests.
-  zone: '${proposedZone}',
+  zone: '${zone}',
   // One window per day from this date, due once the day has ended. Each request also reloads the previous three days.
   // It runs at 02:00; add cron: '30 6 * * 1-5' to change that.
   windows: [{ every: 'day', from: '2024-01-01', lag: 1, lookback: 3 }],
@@ -89,7 +91,7 @@ export default definePipeline({
       name: '${name}_mensal',
       about: 'Taxa média de cada moeda, por mês',
       // Time zone in which the SQL cuts timestamps into days. Without it: UTC, on DuckDB, Trino or Athena.
-      zone: '${proposedZone}',
+      zone: '${zone}',
       sql: \`SELECT moeda, CAST(date_trunc('month', dia) AS DATE) AS mes, count(*) AS dias,
      CAST(avg(taxa) AS DECIMAL(18, 6)) AS media
 FROM silver.${name} GROUP BY moeda, CAST(date_trunc('month', dia) AS DATE)\`,
@@ -182,14 +184,15 @@ const draft = async (
   if (!isDatabase && (key || exclude))
     throw new ExpectedError('--key and --exclude need a database in --from');
 
-  const schedule = describeSchedule('day', proposedZone, new Date());
+  const zone = installationZone(context.config()).name;
+  const schedule = describeSchedule('day', zone, new Date());
   if (from === undefined)
-    return { text: example(name, context.config().LASTRO_SANDBOX_PORT), notes: schedule };
+    return { text: example(name, context.config().LASTRO_SANDBOX_PORT, zone), notes: schedule };
   if (table !== undefined)
     return proposeForTable(
       name,
       { url: from, table, key, exclude },
-      { ...context, usesGlue: context.config().LAKE_CATALOG !== 'jdbc' },
+      { ...context, zone, usesGlue: context.config().LAKE_CATALOG !== 'jdbc' },
     );
 
   const proposal = await proposeFrom(context, name, { from, header, keepDates });
@@ -197,7 +200,7 @@ const draft = async (
     (child) => `gold.${child.name}: one row for each element of ${child.list}`,
   );
   return {
-    text: definitionFor(name, proposal),
+    text: definitionFor(name, proposal, zone),
     notes: [...describe(proposal, context.env), ...children, ...schedule],
     windows: proposedWindows(proposal),
   };

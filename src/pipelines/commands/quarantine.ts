@@ -1,9 +1,10 @@
-import { findTable, quarantineKinds, selectQuarantined } from '../../lake/lake.ts';
+import { findTable, quarantineKinds, refreshReaders, selectQuarantined } from '../../lake/lake.ts';
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import type { RowObject } from '../../platform/duckdb/session.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import type { Pipeline } from '../definition/declaration.ts';
 import { findCapture } from '../extract/capture-sets.ts';
+import { pipelineTables } from '../pipeline-tables.ts';
 import { pipelineNamed } from '../registry.ts';
 import { runPipeline } from '../run.ts';
 import { withSession } from '../session.ts';
@@ -92,6 +93,12 @@ export const replayCommand = (
     const after = await countQuarantine(deps, pipeline);
     const replayed = Math.max(0, before - after);
     const text = `${replayed} replayed, ${after} left in quarantine\n${showRun(result)}`;
-    await writeOutput(context, json, { pipeline: name, replayed, left: after, run: result }, text);
+    const stale = await refreshReaders(context, deps, pipelineTables(name));
+    await writeOutput(
+      context,
+      json,
+      { pipeline: name, replayed, left: after, run: result, ...stale.fields },
+      text + stale.text,
+    );
     return after;
   });

@@ -3,9 +3,10 @@ import type { RunResult } from '../../platform/jobs/conclude-run.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { sumOf } from '../../shared/sum.ts';
 import type { Pipeline } from '../definition/declaration.ts';
+import { readsFullLists } from '../definition/windows.ts';
 import { abandonedWindows } from '../missing-windows.ts';
 import { failingChecks } from '../quality/outcomes.ts';
-import type { PipelineRun, RunOptions } from '../run.ts';
+import { loadsSilver, type PipelineRun, type RunOptions } from '../run.ts';
 import { describeRejectedUpdates } from '../transform/rejected-updates.ts';
 
 export type PipelineResult = RunResult & { readonly fields: PipelineRun & { readonly error?: string } };
@@ -25,7 +26,7 @@ export const judgeRun = async (
 ): Promise<PipelineResult> => {
   const { windows, goldFailures = [] } = run;
   const failed = windows.find(({ state }) => state === 'failed');
-  const defersWindows = layer === 'gold' || (limit !== undefined && windows.length >= limit);
+  const defersWindows = !loadsSilver(layer) || (limit !== undefined && windows.length >= limit);
   const checks = await failingChecks(db, pipeline);
   const quarantined = sumOf(windows, ({ report: { quarantined: all = 0, newEntries = all } }) =>
     Math.min(all, newEntries),
@@ -42,7 +43,8 @@ export const judgeRun = async (
     incomplete: [
       ...(defersWindows ? [] : await abandonedWindows(db, pipeline, { cadence })),
       ...widened,
-      ...(layer === 'gold' || widened.length > 0 ? [] : await describeRejectedUpdates(db, pipeline)),
+      ...(run.outdated && !readsFullLists(pipeline) ? [`silver.${pipeline.name} has outdated rows`] : []),
+      ...(!loadsSilver(layer) || widened.length > 0 ? [] : await describeRejectedUpdates(db, pipeline)),
       ...goldFailures.map(({ gold, owner }) => `gold.${gold} of pipeline ${owner} is stale`),
     ],
     critical: checks

@@ -17,8 +17,8 @@ import {
   returnsChanges,
 } from '../definition/windows.ts';
 import { type CommandDeps, openCommandDeps } from '../dependencies.ts';
-import { goldGraph } from '../gold/gold-graph.ts';
-import { goldRun, pipelineRun } from '../jobs.ts';
+import { goldGraph } from '../gold/refresh.ts';
+import { checksRun, pipelineRun } from '../jobs.ts';
 import { sendLineage } from '../lineage/send-lineage.ts';
 import type { WindowOutcome } from '../load-window.ts';
 import { formatAge } from '../monitoring/freshness.ts';
@@ -26,7 +26,7 @@ import { formatRetention, isRetentionCritical } from '../monitoring/replication-
 import { needsAttention, neverPlanned, type PipelineStatus, pipelineStatus } from '../monitoring/status.ts';
 import { findOutdated } from '../outdated/outdated.ts';
 import { type Listed, loadPipelines, pipelineNamed } from '../registry.ts';
-import { type PipelineRun, runPipeline } from '../run.ts';
+import { type Layer, layers, loadsSilver, type PipelineRun, runPipeline } from '../run.ts';
 import { isEditedSinceFailure } from '../runs.ts';
 import { withSession } from '../session.ts';
 import { assistTyping } from '../transform/1-type/shared-typing.ts';
@@ -102,9 +102,10 @@ export const cadenceOption = (text: string | undefined): CadenceName | undefined
   throw new ExpectedError(`--cadence: expected ${cadenceNames.join(', ')}, found ${JSON.stringify(text)}`);
 };
 
-export const layerOption = (text: string | undefined): 'silver' | 'gold' | undefined => {
-  if (text === undefined || text === 'silver' || text === 'gold') return text;
-  throw new ExpectedError(`--layer: expected silver or gold, found ${JSON.stringify(text)}`);
+export const layerOption = (text: string | undefined): Layer | undefined => {
+  const layer = layers.find((each) => each === text);
+  if (text === undefined || layer) return layer;
+  throw new ExpectedError(`--layer: expected silver, gold or checks, found ${JSON.stringify(text)}`);
 };
 
 /**
@@ -159,7 +160,7 @@ const runChosen = async (
         ...request,
         retryNow,
       });
-      // A worker reports outdated days itself, once for each edit.
+      // A worker reports outdated days itself.
       const isByWorker = runOrigin(context.env).jobId !== undefined;
       const outdated = isByWorker ? undefined : await findOutdated(deps, pipeline);
       return await judgeRun(deps.pool, pipeline, { ...run, ...(outdated && { outdated }) }, request);
@@ -182,7 +183,7 @@ const runChosen = async (
   if (options.all && deps.catalogue.broken.length > 0) context.setExitCode(1);
 
   // Only a person who names a pipeline is told how to load it again.
-  const named = options.all || request.layer === 'gold' ? [] : pipelines;
+  const named = options.all || !loadsSilver(request.layer) ? [] : pipelines;
   return {
     result,
     text: runs.map((run, at) => showRun(run, named[at])).join('\n'),
@@ -199,7 +200,7 @@ export const runCommand = (
 ): Promise<void> => {
   const blank =
     names.length > 0 ? names.map(blankResult) : [{ fields: { pipeline: null, windows: [], gold: [] } }];
-  const incidents = options.layer === 'gold' ? goldRun : pipelineRun;
+  const incidents = options.layer === 'gold' || options.layer === 'checks' ? checksRun : pipelineRun;
 
   return concludeRun(context, { flags: options, blank, incidents }, () =>
     withDeps(context, (deps) => runChosen(context, deps, names, options)),
@@ -285,7 +286,7 @@ export const statusCommand = (
     const wanted = await chosen(context, deps, names, { all: names.length === 0, hasSandbox: false });
     // Programs look up any pipeline in the JSON, so it also has the built-in ones that are not in use.
     const pipelines = json && names.length === 0 ? deps.pipelines : wanted;
-    const graph = await withSession(deps, ({ connection }) => goldGraph(connection, deps.pipelines));
+    const graph = await withSession(deps, (session) => goldGraph(deps, session));
     const found: PipelineStatus[] = [];
     for (const pipeline of pipelines) found.push(await pipelineStatus(deps, pipeline, graph));
 

@@ -2,7 +2,9 @@ import { z } from 'zod';
 import type { SourceColumn } from '../../platform/databases/relation.ts';
 import { isSourceZone, sourceZoneExpected } from '../../platform/databases/zone.ts';
 import { ExpectedError } from '../../platform/errors.ts';
+import type { Effects } from '../../shared/edit-effect.ts';
 import type { CustomSource, SourcePage } from '../definition/declaration.ts';
+import { databaseSettings } from './request-settings.ts';
 import { columnChanges, silverType, tableLayout } from './source-columns.ts';
 import {
   columnNamed,
@@ -37,6 +39,19 @@ export type DatabaseSourceOptions = SourceDatabase & {
   /** Reads values as `lastro load` does, and gives a new column the database's type instead of text. */
   readonly nativeTypes?: boolean;
 };
+
+/** A run that finds other columns reads the whole table by itself, which covers `exclude` and `readAs`. */
+export const databaseSourceEffects = {
+  urlFrom: 'reload',
+  table: 'reload',
+  zone: 'reload',
+  nativeTypes: 'reload',
+  exclude: 'later-runs',
+  readAs: 'later-runs',
+  cursor: 'later-runs',
+  overlap: 'later-runs',
+  pageRows: 'later-runs',
+} satisfies Effects<DatabaseSourceOptions>;
 
 const optionsSchema = z
   .strictObject({
@@ -150,7 +165,7 @@ const firstChangesPage = async (
 /** Like `databaseSource`, but does not validate its options. */
 export const tableSource = (stated: DatabaseSourceOptions): CustomSource => {
   const options = { ...stated, cursor: stated.cursor && recordName(stated, stated.cursor) };
-  const { table: name, cursor, overlap, urlFrom, zone, nativeTypes } = options;
+  const { table: name, cursor, overlap, urlFrom } = options;
   const open = (
     request: Pick<Request, 'env' | 'signal' | 'silver' | 'scope'>,
     work: (table: SourceTable) => Promise<SourcePage>,
@@ -163,8 +178,7 @@ export const tableSource = (stated: DatabaseSourceOptions): CustomSource => {
   const whole: CustomSource = {
     kind: 'custom',
     name: `database rows ${name}`,
-    // A change of columns causes a whole read by itself, so `exclude` and `readAs` are left out.
-    requestSettings: { table: name, zone, nativeTypes: nativeTypes || undefined },
+    requestSettings: databaseSettings(databaseSourceEffects, options),
     databaseUrlFrom: urlFrom,
     read: readTable,
     readTable,

@@ -4,6 +4,7 @@ import type { TypedOptions } from '../../files/files.ts';
 import { type RememberedOptions, rememberedKeys } from '../../files/reader-options.ts';
 import { FileError } from '../../platform/io/file-error.ts';
 import { unreadable } from '../../platform/io/source.ts';
+import { type Effects, fieldsWith } from '../../shared/edit-effect.ts';
 import { unknownOptions } from '../../shared/unknown-options.ts';
 import { PaginationLostError } from '../errors.ts';
 import { readColumns, recordsOf } from './csv-to-json.ts';
@@ -31,20 +32,38 @@ export type CsvFileOptions = Pick<
   readonly optional?: boolean;
 };
 
-/** The options that have an effect. The second group is not in the type, but reaches the file reader. */
-const readOptions = [
-  ...[
-    'pathFrom',
-    'optional',
-    'delimiter',
-    'headerLine',
-    'columns',
-    'dateOrder',
-    'decimal',
-    ...rememberedKeys,
-  ],
-  ...['timeZone', 'layout', 'ignoreTotals', 'repeatMerged', 'maxWorkbookBytes'],
+export const csvFileEffects = {
+  pathFrom: 'reload',
+  delimiter: 'reload',
+  encoding: 'reload',
+  quote: 'reload',
+  sheet: 'reload',
+  headerLine: 'reload',
+  columns: 'reload',
+  hiddenRows: 'reload',
+  keepTotals: 'reload',
+  skipTotals: 'reload',
+  shortRows: 'reload',
+  errorsAsNull: 'reload',
+  scientific: 'reload',
+  dateOrder: 'reload',
+  decimal: 'reload',
+  optional: 'later-runs',
+} satisfies Effects<CsvFileOptions>;
+
+/** The file reader also takes some options that the type lacks. */
+const readerOptions = [
+  ...rememberedKeys,
+  'timeZone',
+  'layout',
+  'ignoreTotals',
+  'repeatMerged',
+  'maxWorkbookBytes',
 ];
+const optionEffects = {
+  ...Object.fromEntries(readerOptions.map((name) => [name, 'reload' as const])),
+  ...csvFileEffects,
+};
 
 const synonyms = {
   separator: 'delimiter',
@@ -69,16 +88,16 @@ const versionOf = async (path: string): Promise<string> => {
   return `${size}-${mtimeMs}`;
 };
 
-/** Warns of each field that the user added to the `given` source, because the adapted one lacks it. */
+/** Refuses each field that the user added to the `given` source, because the adapted one lacks it. */
 const withLostFields = (adapted: CustomSource, given: object = {}): CustomSource => {
   const lost = Object.keys(given).filter((field) => !(field in adapted));
-  const warnings = lost.map((field) => `source.${field} has no effect on the ${adapted.name}; remove it`);
+  const errors = lost.map((field) => `source.${field} has no effect on the ${adapted.name}; remove it`);
 
-  return { ...adapted, definitionWarnings: [...(adapted.definitionWarnings ?? []), ...warnings] };
+  return { ...adapted, definitionErrors: [...(adapted.definitionErrors ?? []), ...errors] };
 };
 
 const sourceOf = (options: CsvFileOptions, silver: Silver | undefined): CustomSource => {
-  const { pathFrom, optional = false, ...reader } = options;
+  const { pathFrom, optional = false } = options;
   let open: Reading | undefined;
 
   const readPage = async (path: string, next: string | null, signal: AbortSignal): Promise<SourcePage> => {
@@ -123,8 +142,8 @@ const sourceOf = (options: CsvFileOptions, silver: Silver | undefined): CustomSo
     kind: 'custom',
     name: `csv file of ${pathFrom}`,
     pathFrom,
-    requestSettings: { pathFrom, ...reader },
-    definitionWarnings: unknownOptions('csvFile', options, readOptions, synonyms),
+    requestSettings: fieldsWith('reload', optionEffects, options),
+    definitionErrors: unknownOptions('csvFile', options, Object.keys(optionEffects), synonyms),
     // Do not retry: a second attempt would read the same file and fail in the same way.
     retry: { tries: 1 },
     forSilver(declared) {

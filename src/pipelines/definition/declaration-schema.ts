@@ -1,10 +1,23 @@
 import { z } from 'zod';
 import { checkPrimitive, dialects, personalSchema, readersSchema } from '../../lake/lake.ts';
 import { commonLeniencies } from '../../platform/columns/rule.ts';
+import { nearest } from '../../shared/edit-distance.ts';
 import { isCron } from './cron.ts';
+import { isSecret } from './secrets.ts';
 
 // Types are erased before a pipeline file runs, so these schemas reject invalid and misspelled options at
 // runtime.
+
+/** An object without other options. The message about an unknown one has its likely spelling. */
+const strict = <Shape extends z.ZodRawShape>(shape: Shape) =>
+  z.strictObject(shape, {
+    error: (issue) => {
+      const keys = issue.code === 'unrecognized_keys' ? issue.keys : [];
+      const meant = keys.flatMap((key) => nearest(key, Object.keys(shape)) ?? []);
+      const quoted = keys.map((key) => JSON.stringify(key)).join(', ');
+      return meant.length > 0 ? `Unrecognized key: ${quoted}; did you mean ${meant.join(', ')}?` : undefined;
+    },
+  });
 
 const whole = (min: number) => z.int().min(min).optional();
 const fn = z.custom<() => never>((value) => typeof value === 'function', 'expected a function');
@@ -29,10 +42,10 @@ const date = z
   .refine((text) => isRight(() => z.iso.date().parse(text)), 'expected a date such as 2020-01-01');
 const every = z.enum(['hour', 'day']);
 
-const retry = z.strictObject({ tries: whole(1), delayMs: whole(0), maxDelayMs: whole(0) }).optional();
-const secret = z.strictObject({ secret: z.string(), prefix: z.string().optional() });
+const retry = strict({ tries: whole(1), delayMs: whole(0), maxDelayMs: whole(0) }).optional();
+const secret = strict({ secret: z.string(), prefix: z.string().optional() });
 const url = z.url('expected a URL');
-const urlSetting = z.strictObject({ env: z.string(), default: url });
+const urlSetting = strict({ env: z.string(), default: url });
 const size = z.int().min(1);
 
 const end = {
@@ -43,7 +56,10 @@ const end = {
 const counted = { ...end, size, ordered: z.literal(false).optional() };
 const linked = { ...end, size: size.optional() };
 
-const jsonBody = z.record(z.string(), z.json());
+const member: z.ZodType = z.lazy(() =>
+  z.union([z.string(), z.number(), z.boolean(), z.null(), z.custom(isSecret), z.array(member), jsonBody]),
+);
+const jsonBody = z.record(z.string(), member);
 
 const request = {
   path: z.string().startsWith('/', 'expected a path that begins with /'),
@@ -52,10 +68,10 @@ const request = {
   jsonBody: jsonBody.optional(),
   pagination: z
     .discriminatedUnion('kind', [
-      z.strictObject({ kind: z.literal('none'), ignoreCounts: z.literal(true).optional() }),
-      z.strictObject({ kind: z.literal('page'), ...counted, first: whole(0) }),
-      z.strictObject({ kind: z.literal('offset'), ...counted, first: whole(0) }),
-      z.strictObject({
+      strict({ kind: z.literal('none'), ignoreCounts: z.literal(true).optional() }),
+      strict({ kind: z.literal('page'), ...counted, first: whole(0) }),
+      strict({ kind: z.literal('offset'), ...counted, first: whole(0) }),
+      strict({
         kind: z.literal('cursor'),
         ...linked,
         at: z.string(),
@@ -64,20 +80,20 @@ const request = {
         endsOnRepeat: z.literal(true).optional(),
         param: z.string().min(1).optional(),
       }),
-      z.strictObject({
+      strict({
         kind: z.literal('link'),
         ...linked,
         at: z.string().optional(),
         ordered: z.literal(false).optional(),
       }),
-      z.strictObject({ kind: z.literal('odata'), ...counted }),
+      strict({ kind: z.literal('odata'), ...counted }),
     ])
     .optional(),
   records: z.string().optional(),
   emptyOn: z.array(z.int()).readonly().optional(),
 };
 
-const http = z.strictObject({
+const http = strict({
   kind: z.literal('http'),
   base: z.union([url, urlSetting]),
   ...request,
@@ -102,7 +118,7 @@ const http = z.strictObject({
       overlapSeconds: whole(0),
     })
     .optional(),
-  rateLimit: z.strictObject({ requests: z.int().min(1), perSeconds: z.number().positive() }).optional(),
+  rateLimit: strict({ requests: z.int().min(1), perSeconds: z.number().positive() }).optional(),
   retry,
   timeoutMs: whole(1),
   maxBytes: whole(1),
@@ -110,9 +126,9 @@ const http = z.strictObject({
 
 const custom = z.looseObject({ kind: z.literal('custom'), name: z.string(), read: fn, retry });
 
-const stream = z.strictObject({ kind: z.literal('stream'), name: z.string() });
+const stream = strict({ kind: z.literal('stream'), name: z.string() });
 
-const cadence = z.strictObject({
+const cadence = strict({
   every: z.enum(['minute', 'hour', 'day']),
   cron: cron.optional(),
   from: date,
@@ -122,12 +138,12 @@ const cadence = z.strictObject({
   catchUpSpan: whole(1),
 });
 
-const fullList = z.strictObject({
+const fullList = strict({
   full: z.literal(true),
   every,
   cron: cron.optional(),
   asOf: z.boolean().optional(),
-  guard: z.strictObject({ minShare: z.number().min(0).max(1).optional(), minRows: whole(0) }).optional(),
+  guard: strict({ minShare: z.number().min(0).max(1).optional(), minRows: whole(0) }).optional(),
 });
 
 const isNumber = (type: string): boolean => /^(int|long|float|double|decimal)/.test(type);
@@ -141,8 +157,8 @@ const column = z
     from: z
       .union([
         z.string(),
-        z.strictObject({ slice: z.string() }),
-        z.strictObject({ request: z.enum(['from', 'to']) }),
+        strict({ slice: z.string() }),
+        strict({ request: z.enum(['from', 'to']) }),
         z.array(z.string()).min(1).readonly(),
       ])
       .optional(),
@@ -181,7 +197,7 @@ const mode = z.enum(['evolve', 'freeze', 'quarantine_row', 'quarantine_value']).
 const names = z.array(z.string()).readonly();
 const someNames = names.refine((all) => all.length > 0, 'expected at least one column');
 
-const silver = z.strictObject({
+const silver = strict({
   rules: z.literal('common').optional(),
   columns: z
     .record(z.string(), column)
@@ -196,18 +212,16 @@ const silver = z.strictObject({
     .strictObject({ table: z.enum(['evolve', 'freeze']).optional(), columns: mode, types: mode })
     .optional(),
   sql: z.string().optional(),
-  deletes: z.strictObject({ field: z.string(), value: z.string(), all: z.string().optional() }).optional(),
+  deletes: strict({ field: z.string(), value: z.string(), all: z.string().optional() }).optional(),
   partition: z
     .strictObject({ column: z.string(), by: z.enum(['day', 'month', 'year', 'identity']) })
     .optional(),
-  budget: z
-    .union([z.strictObject({ rows: z.int().min(0) }), z.strictObject({ share: z.number().min(0).max(1) })])
-    .optional(),
+  budget: z.union([strict({ rows: z.int().min(0) }), strict({ share: z.number().min(0).max(1) })]).optional(),
   expects: fn.optional(),
 });
 
 const check = <Options extends z.ZodRawShape>(kind: string, options: Options) =>
-  z.strictObject({
+  strict({
     kind: z.literal(kind),
     ...options,
     name: z.string().optional(),
@@ -217,17 +231,17 @@ const check = <Options extends z.ZodRawShape>(kind: string, options: Options) =>
 const bound = z.union([z.string(), z.number()]).optional();
 const text = z.string();
 
-const gold = z.strictObject({
+const gold = strict({
   name: z.string().regex(/^[a-z][a-z0-9_]{0,60}$/, 'expected a name such as selic_acumulada'),
   about: text.optional(),
-  columns: z.record(text, z.strictObject({ doc: text })).optional(),
+  columns: z.record(text, strict({ doc: text })).optional(),
   zone: zone.optional(),
   sql: text,
   dialect: z.enum(dialects).optional(),
   key: someNames,
-  incremental: z.strictObject({ column: text, of: text.optional() }).optional(),
+  incremental: strict({ column: text, of: text.optional() }).optional(),
   tests: z
-    .array(z.strictObject({ name: text, sql: text }))
+    .array(strict({ name: text, sql: text }))
     .readonly()
     .optional(),
   readers: readersSchema.optional(),
@@ -235,9 +249,11 @@ const gold = z.strictObject({
   declassify: z.string().trim().min(1).optional(),
 });
 
+export const isPipelineName = (name: string): boolean => /^[a-z][a-z0-9_]{0,60}$/.test(name);
+
 /** Strict schema of a declaration. `definePipeline` checks the relations between its parts. */
-const declarationSchema = z.strictObject({
-  name: z.string().regex(/^[a-z][a-z0-9_]{0,60}$/, 'expected lower-case letters, digits and _'),
+const declarationSchema = strict({
+  name: z.string().refine(isPipelineName, 'expected lower-case letters, digits and _'),
   about: text,
   source: z.discriminatedUnion('kind', [http, custom, stream]),
   zone: zone.optional(),
@@ -274,7 +290,7 @@ const declarationSchema = z.strictObject({
       hours: z.number().positive(),
       tables: z
         .array(
-          z.strictObject({
+          strict({
             table: text,
             column: text,
             hours: z.number().positive(),

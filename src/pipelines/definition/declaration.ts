@@ -11,7 +11,7 @@ export type { Incremental, Pagination, ParentRequest };
  * planned and hashed without being run. `definePipeline` (define.ts) validates it.
  */
 
-/** A value read from the environment at request time. Bronze stores the variable's name, never its value. */
+/** A value of a header or an object body, read from the environment at request time. Bronze stores the variable's name, never its value. */
 export type Secret = { readonly secret: string; readonly prefix?: string };
 
 /** A base URL that an environment variable can override, for example to use a mock server. `env` is empty if none can. */
@@ -167,8 +167,8 @@ export type CustomSource = {
    * Default: `name` and the text of `read`.
    */
   readonly requestSettings?: Readonly<Record<string, unknown>>;
-  /** What has no effect among the options that this source was given. `doctor`, `plan` and a pass print them. */
-  readonly definitionWarnings?: readonly string[];
+  /** The mistakes in the options that this source was given. `definePipeline` refuses a source that has any. */
+  readonly definitionErrors?: readonly string[];
   /** For a database: the variable with its URL. Another host or database outdates the stored windows. */
   readonly databaseUrlFrom?: string;
   /** For a source that reads one local file: the variable with its path. `lastro test` sets it to a test's file. */

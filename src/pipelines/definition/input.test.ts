@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import { ruleReader } from '../../platform/columns/read.ts';
 import { definePipeline, defineSqlModel } from '../define.ts';
-import { silverHash } from './code-hash.ts';
 import { silverRule } from './column-rules.ts';
 import type { PipelineDeclaration } from './declaration.ts';
+import { silverHash } from './fingerprints.ts';
 import type { PipelineInput, PipelineShorthand } from './input.ts';
 
 const source = { kind: 'http', base: { env: 'API', default: 'http://localhost' }, path: '/list' } as const;

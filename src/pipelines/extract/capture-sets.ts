@@ -1,7 +1,7 @@
 import type { Window } from '../../platform/ledger/ledger.ts';
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
 import type { Pipeline, SilverColumn, Slice, SourcePage } from '../definition/declaration.ts';
-import type { FetchedAs } from '../definition/request-hash.ts';
+import type { FetchedAs } from '../definition/fetched-as.ts';
 import { type CadenceName, returnsChanges } from '../definition/windows.ts';
 import { firstPage, type PageState } from './pagination.ts';
 

@@ -6,6 +6,7 @@ import { FileError } from '../../platform/io/file-error.ts';
 import { retry } from '../../platform/retry.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
+import { secretName } from '../definition/body-template.ts';
 import type {
   BaseUrl,
   CustomSource,
@@ -88,11 +89,11 @@ const rowsMoved = 'rows were added or removed during pagination, so some may hav
 
 export const sha256 = (data: Uint8Array | string): string => createHash('sha256').update(data).digest('hex');
 
-const headerValue = (value: string | Secret, env: NodeJS.ProcessEnv, name: string): string => {
+const revealed = (value: string | Secret, env: NodeJS.ProcessEnv, place: string): string => {
   if (typeof value === 'string') return value;
   const found = env[value.secret];
   if (!found) {
-    throw new PipelineError(`header ${name}: the environment variable ${value.secret} is not set`);
+    throw new PipelineError(`${place}: the environment variable ${value.secret} is not set`);
   }
   return `${value.prefix ?? ''}${found}`;
 };
@@ -187,7 +188,7 @@ export type PageReader = (
  */
 export const openPageReader = (source: HttpSource | CustomSource, deps: ReaderDeps): PageReader => {
   const lookUp = (what: BaseUrl | Secret): string =>
-    'env' in what ? deps.env[what.env] || what.default : headerValue(what, deps.env, 'authorization');
+    'env' in what ? deps.env[what.env] || what.default : revealed(what, deps.env, 'header authorization');
   const tokens =
     source.kind === 'http' && source.auth
       ? openTokens(source.auth, { send: deps.send, timeoutMs: source.timeoutMs ?? defaultTimeoutMs, lookUp })
@@ -311,26 +312,24 @@ const readHttp = async (
     method,
     address,
     body,
+    bodyToSend,
     headers: declared,
   } = buildRequest(source, baseOf(source, deps.env), state, request);
-  const sent = declared.map(([name, value]) => [
-    name,
-    typeof value === 'string' ? value : `(${value.secret})`,
-  ]);
+  const sent = declared.map(([name, value]) => [name, typeof value === 'string' ? value : secretName(value)]);
   if (source.auth) sent.push(['authorization', `(token for ${source.auth.id.secret})`]);
   const begun = performance.now();
   const limits = { timeoutMs: source.timeoutMs ?? defaultTimeoutMs, signal };
   let token: string | undefined;
   const sendRequest = async (): Promise<HttpResponse> => {
     token = await deps.tokens?.(signal, token);
-    const headers = declared.map(([name, value]) => [name, headerValue(value, deps.env, name)]);
+    const headers = declared.map(([name, value]) => [name, revealed(value, deps.env, `header ${name}`)]);
     return deps.send({
       ...limits,
       method,
       url: address,
       maxBytes: source.maxBytes ?? 64 * 1024 * 1024,
       headers: { ...Object.fromEntries(headers), ...(token ? { authorization: `Bearer ${token}` } : {}) },
-      body,
+      body: bodyToSend((secret) => revealed(secret, deps.env, 'body')),
     });
   };
   let httpResponse: HttpResponse | undefined;

@@ -1,4 +1,4 @@
-import { fillBody } from '../definition/body-template.ts';
+import { fillBody, type Reveal } from '../definition/body-template.ts';
 import type { HttpSource, Secret } from '../definition/declaration.ts';
 import { requestBody } from '../definition/http-requests.ts';
 import { fillTemplate, type TemplateValues } from '../definition/url-template.ts';
@@ -34,7 +34,7 @@ const nextAddress = (
   return url.href;
 };
 
-/** Builds the request for one page. Its headers still have the names of their secrets, not the values. */
+/** Builds the request for one page. Its headers and body have the names of their secrets, not the values. */
 export const buildRequest = (source: HttpSource, base: string, state: PageState, shared: TemplateValues) => {
   const values = { ...shared, ...pageValues(source.pagination ?? { kind: 'none' }, state) };
   const body = requestBody(source);
@@ -48,6 +48,7 @@ export const buildRequest = (source: HttpSource, base: string, state: PageState,
     method: source.method ?? (sendsJson ? 'POST' : 'GET'),
     address: nextAddress(source, base, state, values) ?? `${base}${pathOf(source, values)}`,
     body: body === undefined ? undefined : fillBody(body, values),
+    bodyToSend: (reveal: Reveal) => (body === undefined ? undefined : fillBody(body, values, reveal)),
     headers,
   };
 };

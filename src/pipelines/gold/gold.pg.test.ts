@@ -22,7 +22,6 @@ import { reviewPolicies } from '../../lake/policy-review.ts';
 import { parseConfig } from '../../platform/config.ts';
 import { openDuckDb } from '../../platform/duckdb/session.ts';
 import { definePipeline } from '../define.ts';
-import { dueGold } from '../due-runs.ts';
 import { completeEarlierTables } from '../earlier-tables.ts';
 
 let database: TestDatabase;
@@ -188,34 +187,6 @@ it("completes an earlier release's lineage without a run, unless the SQL may not
   expect([...(await staleModels(database.pool)).keys()]).toEqual(
     expect.arrayContaining(['gold.sem_nome', 'gold.editada']),
   );
-});
-
-it('queues one refresh of a gold model per change to its inputs, and at most one every five minutes', async () => {
-  await database.pool.query(
-    "INSERT INTO sql_models VALUES ('gold.ptax_mensal', '{gold.envelopes}', NULL, 'built', now())",
-  );
-  const inputs: unknown[] = [];
-  let now = new Date();
-  const deps = { db: database.pool, clock: () => now, folder: undefined };
-  let findDue = dueGold(deps);
-  const queuedAt = async (minute: number): Promise<number> => {
-    now = new Date(minute * 60_000);
-    inputs.push(...(await Array.fromAsync(findDue())));
-    return inputs.length;
-  };
-  expect(await queuedAt(0)).toBe(0);
-  await addOrder(6);
-  expect([await queuedAt(1), await queuedAt(10)]).toEqual([1, 1]);
-  await addOrder(7);
-  expect([await queuedAt(2), await queuedAt(10)]).toEqual([1, 2]);
-  expect(inputs[0]).toMatchObject({ input: { pipeline: 'bcb_ptax' } });
-
-  // A model that waits for a missing table is not due, even for a process that has queued nothing yet.
-  await database.pool.query(
-    "UPDATE sql_models SET hash = NULL, reads = '{silver.missing}' WHERE table_name = 'gold.ptax_mensal'",
-  );
-  findDue = dueGold(deps);
-  expect(await queuedAt(20)).toBe(2);
 });
 
 it("cuts a model's days in its zone, also to find the groups that changed, and stores the descriptions", async () => {

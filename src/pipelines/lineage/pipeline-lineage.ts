@@ -3,7 +3,7 @@ import { QueryError, subquery } from '../../lake/lake.ts';
 import { quoteName } from '../../platform/duckdb/session.ts';
 import { sourceFields, sourceSlice } from '../definition/column-rules.ts';
 import type { Pipeline, SilverColumn } from '../definition/declaration.ts';
-import { goldGraph } from '../gold/gold-graph.ts';
+import { orderGold } from '../gold/gold.ts';
 import { trackColumns } from '../schema/silver-tables.ts';
 import type { InfluencingColumn, Origin } from '../sql-lineage/origins.ts';
 import { type ColumnsOf, recordsLineage, sqlLineage } from '../sql-lineage/sql-lineage.ts';
@@ -203,9 +203,10 @@ const goldTables = async (
   connection: DuckDBConnection,
   pipelines: readonly Pipeline[],
 ): Promise<DerivedTable[]> =>
-  (await goldGraph(connection, pipelines)).map(({ model, owner, fault }) => ({
-    ...model,
-    pipeline: owner,
+  (await orderGold(connection, pipelines)).map(({ table, transform, pipeline, fault }) => ({
+    table,
+    sql: transform?.model.sql ?? '',
+    pipeline,
     fault,
   }));
 

@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { request } from 'undici';
 import type { Config } from '../../platform/config.ts';
 import { messageOf } from '../../shared/errors.ts';
-import type { GoldOutcome } from '../gold/gold.ts';
+import type { GoldOutcome } from '../gold/refresh.ts';
 import type { WindowOutcome } from '../load-window.ts';
 import type { PipelineRun } from '../run.ts';
 import { withSession } from '../session.ts';

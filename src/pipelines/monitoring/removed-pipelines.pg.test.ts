@@ -30,14 +30,13 @@ afterAll(async () => {
   await rm(home, { recursive: true, force: true });
 });
 
-const definition = (name: string, { body = '[{"id":"x"}]', every = 'day', gold = '' } = {}): string =>
+const definition = (name: string, { body = '[{"id":"x"}]', every = 'day' } = {}): string =>
   `export default ({ definePipeline }) => definePipeline({
     name: '${name}',
     about: 'a list',
     source: { kind: 'custom', name: 'list', read: async () => ({ body: Buffer.from('${body}'), address: 'test', next: null }) },
     windows: { full: true, every: '${every}' },
     silver: { columns: { id: { type: 'int' } }, key: ['id'] },
-    gold: [${gold}],
   });`;
 
 const call = (folder: string, ...args: string[]) =>
@@ -110,16 +109,6 @@ it('a scheduled pipeline is removed once workers no longer load it', async () =>
   await fail('previous-deployment', 'agendado');
 
   expect(await isFailing('agendado')).toBe(false);
-});
-
-it('removing a failed gold model from its pipeline resolves its alert', async () => {
-  const body = '[{"id":1}]';
-  const gold = `{ name: 'somas_total', key: ['n'], sql: 'SELECT sum(idd) AS n FROM silver.somas' }`;
-  const file = await fail('workers', 'somas', definition('somas', { body, gold }));
-  expect(await isFailing('somas_total')).toBe(true);
-
-  await writeFile(file, definition('somas', { body }));
-  expect(await isFailing('somas_total')).toBe(false);
 });
 
 it('a worker without the folder does not take its pipelines for removed, but an empty folder does', async () => {

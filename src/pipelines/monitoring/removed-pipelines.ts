@@ -1,20 +1,18 @@
 /**
- * A pipeline or gold model that was removed never runs again, so no later run would resolve the alerts of its
+ * A pipeline that was removed never runs again, so no later run would resolve the alerts of its
  * failures. Its failed runs are marked `isRetired`, which the gauges of runs and holes leave out.
  */
 
 import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { builtHashes } from '../../lake/lake.ts';
 import { keepFailures, retireFailures } from '../../platform/jobs/latest-runs.ts';
 import { isUnattended } from '../../platform/jobs/retry-policy.ts';
 import type { Run, RunOrigin } from '../../platform/jobs/runs.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
-import { goldHash, silverHash } from '../definition/code-hash.ts';
 import type { Pipeline } from '../definition/declaration.ts';
-import { goldTable } from '../gold/gold.ts';
+import { silverHash } from '../definition/fingerprints.ts';
 import { type Catalogue, loadPipelines, type PipelineFiles } from '../registry.ts';
-import { goldKind, goldRefreshKind, isModelChanged, pipelineKind } from '../runs.ts';
+import { checksKind, isModelChanged, pipelineKind } from '../runs.ts';
 import { lacksFolder } from '../worker-folder.ts';
 
 /** `file` is null if the run failed before it began, or is from an earlier release. */
@@ -34,15 +32,13 @@ const latestFailures = async (db: Db): Promise<Failure[]> => {
      FROM runs
      WHERE kind = ANY ($1) AND state = 'failed' AND NOT interactive AND NOT details ? 'isRetired'
      ORDER BY kind, subject, seq DESC`,
-    [[pipelineKind, goldKind, goldRefreshKind]],
+    [[pipelineKind, checksKind]],
   );
   return rows;
 };
 
-const isDeclared = ({ kind, subject }: Failure, { listed }: Catalogue): boolean =>
-  listed.some(({ pipeline }) =>
-    kind === goldKind ? pipeline.gold?.some(({ name }) => name === subject) : pipeline.name === subject,
-  );
+const isDeclared = ({ subject }: Failure, { listed }: Catalogue): boolean =>
+  listed.some(({ pipeline }) => pipeline.name === subject);
 
 const isRemoved = (failure: Failure, catalogue: Catalogue): boolean => {
   const { file } = failure;
@@ -58,22 +54,14 @@ const isRemoved = (failure: Failure, catalogue: Catalogue): boolean => {
 
 /** Whether a worker failed to apply an edit that was then reverted. Its table is right as it is, so no run follows. */
 const isReverted = async (db: Db, failure: Failure, pipelines: readonly Pipeline[]): Promise<boolean> => {
-  const { kind, subject, triedHash } = failure;
-  if (triedHash === null || !isUnattended(failure)) return false;
+  const { subject, triedHash } = failure;
+  const pipeline = pipelines.find(({ name }) => name === subject);
+  if (!pipeline || triedHash === null || !isUnattended(failure)) return false;
 
-  if (kind === pipelineKind) {
-    const pipeline = pipelines.find(({ name }) => name === subject);
-    return (
-      pipeline !== undefined && silverHash(pipeline) !== triedHash && !(await isModelChanged(db, pipeline))
-    );
-  }
-
-  const gold = pipelines.flatMap((pipeline) => pipeline.gold ?? []).find(({ name }) => name === subject);
-  const [built] = (await builtHashes(db, [goldTable(subject)])).values();
-  return gold !== undefined && built === goldHash(gold) && built !== triedHash;
+  return silverHash(pipeline) !== triedHash && !(await isModelChanged(db, pipeline));
 };
 
-/** Ends the alerts of the pipelines and gold models that failed and were then removed or reverted, and keeps the others. */
+/** Ends the alerts of the pipelines that failed and were then removed or reverted, and keeps the others. */
 export const retireRemoved = async ({
   db,
   folder,

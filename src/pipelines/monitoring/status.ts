@@ -1,11 +1,11 @@
-import { readStaleness } from '../../lake/lake.ts';
+import { readStaleness, type TransformNode } from '../../lake/lake.ts';
 import { listRuns } from '../../platform/jobs/runs.ts';
 import { keptOutWindows } from '../../platform/ledger/kept-out.ts';
 import { findHoles, frontier, listIntervals } from '../../platform/ledger/queries.ts';
 import type { Pipeline } from '../definition/declaration.ts';
 import { cadencesOf, isoWindow } from '../definition/windows.ts';
 import { dueWindows } from '../due-windows.ts';
-import type { GoldNode } from '../gold/gold-graph.ts';
+import { goldName } from '../gold/refresh.ts';
 import { findOutdated } from '../outdated/outdated.ts';
 import { failingChecks } from '../quality/outcomes.ts';
 import { isModelChanged, pipelineKind } from '../runs.ts';
@@ -37,7 +37,11 @@ export const needsAttention = ({
   tables.some((table) => table.stale) ||
   (hold !== null && isRetentionCritical(hold));
 
-export const pipelineStatus = async (deps: PipelineDeps, pipeline: Pipeline, graph: readonly GoldNode[]) => {
+export const pipelineStatus = async (
+  deps: PipelineDeps,
+  pipeline: Pipeline,
+  graph: readonly TransformNode[],
+) => {
   const { pool } = deps;
   const now = deps.clock();
   const cadences = await Array.fromAsync(cadencesOf(pipeline), async ({ name }) => {
@@ -60,8 +64,8 @@ export const pipelineStatus = async (deps: PipelineDeps, pipeline: Pipeline, gra
   const age = Number.isFinite(hours) ? Math.round(hours) : null;
   const freshness = pipeline.freshness?.hours ?? null;
   const staleGold: string[] = [];
-  for (const node of graph.filter(({ owner }) => owner === pipeline.name)) {
-    if (await readStaleness(pool, node.model)) staleGold.push(node.name);
+  for (const { table, transform } of graph.filter((node) => node.pipeline === pipeline.name)) {
+    if (!transform || (await readStaleness(pool, transform.model))) staleGold.push(goldName(table));
   }
   await withLazySession(deps, (session) => measureFreshness(deps, session, pipeline));
   const { hold, error: holdError } = await fetchRetention(pipeline, deps.env);

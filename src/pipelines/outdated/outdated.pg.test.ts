@@ -13,7 +13,7 @@ import type { HttpSourceInput, PipelineInput } from '../definition/input.ts';
 import { failingChecks, hasNewChecks } from '../quality/outcomes.ts';
 import { rollbackPipeline } from '../rollback.ts';
 import { isModelChanged } from '../runs.ts';
-import { findOutdated, newlyOutdated, recordDefinition } from './outdated.ts';
+import { awaitedDecision, findOutdated, keepOutdated, recordDefinition } from './outdated.ts';
 import { windowsToReload } from './reload.ts';
 
 /** Two sales on each of the first days of January, at 01:00 and 12:00 UTC. */
@@ -123,11 +123,9 @@ it.each<[string, Edit, Edit]>([
   const fresh = await rowsOf(`${name}_fresh`);
 
   expect(await rowsOf(name)).not.toEqual(fresh);
-  expect(await newlyOutdated(fixture.deps, edited)).toMatch(
-    new RegExp(`2024-01-0\\d.*lastro pipeline backfill ${name} --outdated$`),
+  expect(await awaitedDecision(fixture.deps, edited)).toMatch(
+    new RegExp(`2024-01-0\\d.*lastro pipeline backfill ${name} --outdated; .* lastro pipeline keep ${name}$`),
   );
-  expect(await newlyOutdated(fixture.deps, edited)).toBeUndefined();
-  expect(await findOutdated(fixture.deps, edited)).toBeDefined();
 
   expect((await reload(edited)).lost?.keptOutdated).toBeUndefined();
   expect(await rowsOf(name)).toEqual(fresh);
@@ -184,7 +182,7 @@ it('secrets, limits, schedules and an earlier first day outdate nothing', async 
   const env = { TOKEN: 'a', SALES_URL: 'http://ana:one@127.0.0.1:9/' };
   await run(define('same', { windows: [{ every: 'day', from: '2024-01-02' }] }), env);
 
-  const headers = { authorization: secret('TOKEN'), 'x-api-key': 'literal', 'user-agent': 'bank' };
+  const headers = { 'x-api-key': secret('TOKEN'), 'x-request-id': '7', 'user-agent': 'bank' };
   const edited = define('same', {
     http: {
       headers,
@@ -338,4 +336,18 @@ it('a cursor that reads another table needs a whole read', async () => {
     { id: 3, v: 1 },
   ]);
   expect(await findOutdated(deps, edited)).toBeUndefined();
+});
+
+it('gold waits for outdated rows, until they are kept', async () => {
+  const gold = (n: number) => [{ name: 'kept_mark', sql: `SELECT DISTINCT ${n} AS n FROM silver.kept` }];
+  await run(define('kept', { ...onlySp, gold: gold(1) }));
+
+  const edited = define('kept', { gold: gold(2) });
+  await run(edited);
+  expect(await fixture.rows('gold.kept_mark')).toEqual([{ n: 1 }]);
+
+  await keepOutdated(fixture.deps, edited);
+  await run(edited);
+  expect(await awaitedDecision(fixture.deps, edited)).toBeUndefined();
+  expect(await fixture.rows('gold.kept_mark')).toEqual([{ n: 2 }]);
 });

@@ -1,13 +1,15 @@
 /**
  * A capture set is outdated if the pipeline would now request it differently, or not at all. The next run fetches a
- * full list again. Time windows can be costly to fetch, so they wait for `lastro pipeline backfill --outdated`.
+ * full list again. Time windows can be costly to fetch, so they wait for `lastro pipeline backfill --outdated` or
+ * `lastro pipeline keep`, and so do the downstream tables.
  */
+
 import type { Window } from '../../platform/ledger/ledger.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { wallClock } from '../../shared/zones.ts';
-import { layoutHash } from '../definition/code-hash.ts';
 import type { Pipeline } from '../definition/declaration.ts';
-import { addressHash, addressVariable, declaredStart, requestHash } from '../definition/request-hash.ts';
+import { addressHash, addressVariable, declaredStart } from '../definition/fetched-as.ts';
+import { layoutHash, requestHash } from '../definition/fingerprints.ts';
 import {
   type CadenceName,
   isoWindow,
@@ -15,11 +17,12 @@ import {
   readsFullLists,
   returnsChanges,
 } from '../definition/windows.ts';
+import { pipelineTables } from '../pipeline-tables.ts';
 
 export type RequestDeps = { readonly pool: Db; readonly env: NodeJS.ProcessEnv };
 
 /** If this process lacks the variable from which the last run took the address, that address counts. */
-const currentRequestHash = async ({ pool, env }: RequestDeps, pipeline: Pipeline): Promise<string> => {
+export const currentRequestHash = async ({ pool, env }: RequestDeps, pipeline: Pipeline): Promise<string> => {
   const variable = addressVariable(pipeline);
   if (variable === undefined || env[variable]) {
     return requestHash(pipeline, addressHash(pipeline, env));
@@ -51,7 +54,7 @@ export const recordDefinition = async (deps: RequestDeps, pipeline: Pipeline): P
   }
 
   await pool.query(
-    `UPDATE pipeline_sets SET fetched_as = $2, declared_from = CASE WHEN window_from >= $3 THEN window_from END
+    `UPDATE pipeline_sets SET fetched_as = $2, declared_from = coalesce(declared_from, CASE WHEN window_from >= $3 THEN window_from END)
      WHERE pipeline = $1 AND fetched_as IS NULL AND NOT progress ? 'removes'`,
     [pipeline.name, requestHash(pipeline, addressHash(pipeline, env)), declaredStart(pipeline) ?? null],
   );
@@ -93,7 +96,7 @@ export const outdatedSets = async (deps: RequestDeps, pipeline: Pipeline): Promi
     `SELECT set_id AS "setId", source AS cadence, least(window_from, declared_from) AS "from", window_to AS "to",
        completed_at AS "completedAt", fetched_as <> $2 OR is_wide AS "isRequestChanged", declared_from IS NOT NULL AS "wasDeclared",
        watermark IS NOT NULL AS "hasWatermark"
-     FROM pipeline_sets s, LATERAL (SELECT $4::jsonb ? s.source AND NOT s.progress ? 'removes' AND EXISTS (
+     FROM pipeline_sets s, LATERAL (SELECT $4::jsonb ? s.source AND NOT s.progress ?| '{removes,isKept}' AND EXISTS (
        SELECT FROM pipeline_captures c WHERE c.set_id = s.set_id AND refused IS NULL
          AND 1000 * extract(epoch FROM range_to - range_from) > ($4::jsonb ->> s.source)::numeric) AS is_wide) w
      WHERE pipeline = $1 AND state = 'merged' AND replaced_by IS NULL AND (fetched_as <> $2 OR declared_from < $3 OR is_wide)
@@ -162,9 +165,10 @@ export const findOutdated = async (deps: RequestDeps, pipeline: Pipeline): Promi
     return undefined;
   }
 
-  const remedy = canReload(pipeline, sets)
+  const reload = canReload(pipeline, sets)
     ? `to make silver follow the definition: lastro pipeline backfill ${pipeline.name} --outdated`
     : `its source cannot be read again from the beginning; to start from nothing: lastro pipeline drop ${pipeline.name} --yes`;
+  const remedy = `${reload}; if they are still right: lastro pipeline keep ${pipeline.name}`;
   if (returnsChanges(pipeline)) {
     return { windows: [], notice: `its stored rows were fetched with an earlier request; ${remedy}` };
   }
@@ -188,20 +192,37 @@ export const findOutdated = async (deps: RequestDeps, pipeline: Pipeline): Promi
   };
 };
 
-/** As `findOutdated`, but only the first time that a worker sees this request and range. Returns the notice. */
-export const newlyOutdated = async (deps: RequestDeps, pipeline: Pipeline): Promise<string | undefined> => {
-  if (readsFullLists(pipeline)) {
-    return undefined;
-  }
+/** Returns why a pipeline waits for the user's decision, if it does. An outdated full list needs none. */
+export const awaitedDecision = async (deps: RequestDeps, pipeline: Pipeline): Promise<string | undefined> =>
+  readsFullLists(pipeline) ? undefined : (await findOutdated(deps, pipeline))?.notice;
 
-  const request = [
-    await currentRequestHash(deps, pipeline),
-    declaredStart(pipeline)?.toISOString() ?? '',
-    ...Object.values(maxRequestLengths(pipeline)),
-  ].join(' ');
-  const { rowCount } = await deps.pool.query(
-    'UPDATE pipeline_silver SET compared_request = $2 WHERE pipeline = $1 AND compared_request IS DISTINCT FROM $2',
-    [pipeline.name, request],
+/** Records that the outdated windows are still right, and returns their number. A later edit outdates them again. */
+export const keepOutdated = async (deps: RequestDeps, pipeline: Pipeline): Promise<number> => {
+  const sets = await outdatedSets(deps, pipeline);
+  await deps.pool.query(
+    `UPDATE pipeline_sets SET fetched_as = $2, declared_from = CASE WHEN declared_from >= $3 THEN declared_from END,
+       progress = progress || '{"isKept": true}'
+     WHERE set_id = ANY ($1)`,
+    [
+      sets.map(({ setId }) => setId),
+      await currentRequestHash(deps, pipeline),
+      declaredStart(pipeline) ?? null,
+    ],
   );
-  return rowCount === 1 ? (await findOutdated(deps, pipeline))?.notice : undefined;
+  return sets.length;
+};
+
+/** Returns the tables whose downstream tables wait for the user's decision, each with what they wait for. */
+export const outdatedTables = async (
+  deps: RequestDeps,
+  pipelines: readonly Pipeline[],
+): Promise<Map<string, string>> => {
+  const waits = new Map<string, string>();
+  for (const pipeline of pipelines) {
+    const { name } = pipeline;
+    const tables = (await awaitedDecision(deps, pipeline)) ? pipelineTables(name) : [];
+    for (const table of tables)
+      waits.set(table, `the outdated rows of silver.${name} to be reloaded or kept`);
+  }
+  return waits;
 };

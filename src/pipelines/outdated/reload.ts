@@ -6,7 +6,7 @@ import type { Fence } from '../../platform/ledger/leases.ts';
 import type { Window } from '../../platform/ledger/ledger.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import type { Pipeline } from '../definition/declaration.ts';
-import { declaredStart } from '../definition/request-hash.ts';
+import { declaredStart } from '../definition/fetched-as.ts';
 import {
   type CadenceName,
   cadenceNamed,

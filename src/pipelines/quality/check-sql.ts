@@ -37,16 +37,6 @@ export class CheckError extends ExpectedError {
   }
 }
 
-/**
- * Returns a check's name, by default its kind and columns (`range valor`). Its past results are keyed by the
- * name, so the name must not depend on the check's position in the list.
- */
-export const checkName = (check: Check): string => {
-  if (check.name !== undefined) return check.name;
-  if ('columns' in check) return `${check.kind} ${check.columns.join(', ')}`;
-  return 'column' in check ? `${check.kind} ${check.column}` : check.kind;
-};
-
 const columnOf = ({ relation, table = relation, columns }: CheckTarget, name: string): Column => {
   const column = columns.find((each) => each.name.toLowerCase() === name.toLowerCase());
   if (column) return column;
@@ -208,6 +198,3 @@ const isFresh = (newest: unknown, hours: number, now: Date): boolean => {
   const at = Date.parse(isDay || newest.endsWith('Z') ? newest : `${newest}Z`) + (isDay ? 86_400_000 : 0);
   return now.getTime() - at <= hours * 3_600_000;
 };
-
-export const lacksBounds = (check: Check): boolean =>
-  (check.kind === 'range' || check.kind === 'row_count') && (check.min ?? check.max) === undefined;

@@ -1,8 +1,8 @@
 /** The latest outcome of each check, for alerts and `pipeline status`. The history is in the lake. */
 import type { Db } from '../../platform/postgres/pool.ts';
-import { checkHash } from '../definition/code-hash.ts';
+import { checkName } from '../definition/check-name.ts';
 import type { Check, Pipeline } from '../definition/declaration.ts';
-import { checkName } from './check-sql.ts';
+import { checkHash } from '../definition/fingerprints.ts';
 import type { CheckResult, QualityReport } from './run-checks.ts';
 
 const warns = ({ onFail = 'warn' }: Check): boolean => onFail === 'warn';

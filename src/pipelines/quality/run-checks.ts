@@ -2,15 +2,9 @@ import { type FileHandle, open } from 'node:fs/promises';
 import { type Batch, type Column, QueryError, type SqlValue } from '../../lake/lake.ts';
 import { maskText } from '../../shared/mask.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
+import { checkName } from '../definition/check-name.ts';
 import type { Check } from '../definition/declaration.ts';
-import {
-  CheckError,
-  type CheckTarget,
-  type CompiledCheck,
-  checkName,
-  compileCheck,
-  shownPlaces,
-} from './check-sql.ts';
+import { CheckError, type CheckTarget, type CompiledCheck, compileCheck, shownPlaces } from './check-sql.ts';
 
 /** Runs one SELECT: `query` of a LakeEngine, or `sessionQuery` for rows that are not committed yet. */
 export type Query = (sql: string) => AsyncIterable<Batch>;

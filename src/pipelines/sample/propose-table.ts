@@ -19,7 +19,6 @@ import {
 import type { SilverColumn } from '../definition/declaration.ts';
 import { dayMs } from '../definition/windows.ts';
 import { proposedNames } from './columns.ts';
-import { proposedZone as zone } from './date-windows.ts';
 import { personalLines } from './personal.ts';
 import { literal } from './propose.ts';
 import { describeSchedule } from './schedule-note.ts';
@@ -124,6 +123,7 @@ const definitionText = (
   name: string,
   source: DatabaseSourceOptions,
   { about, columns, key, cursor, personal }: TableProposal,
+  zone: string,
 ): string => {
   const yesterday = wallClock(new Date(Date.now() - dayMs), zone)
     .toISOString()
@@ -172,7 +172,7 @@ const definitionText = (
 export const proposeForTable = async (
   name: string,
   source: Pick<TableRequest, 'url' | 'table' | 'key' | 'exclude'>,
-  context: { env: NodeJS.ProcessEnv; signal: AbortSignal; usesGlue: boolean },
+  context: { env: NodeJS.ProcessEnv; signal: AbortSignal; usesGlue: boolean; zone: string },
 ): Promise<{ text: string; notes: string[] }> => {
   const { url, table, key, exclude } = source;
   const proposal = await withTable({ ...source, nativeTypes: true }, context, (found) =>
@@ -193,8 +193,8 @@ export const proposeForTable = async (
     `the URL is not written to the file: ${variable ? `set ${urlFrom} for workers too` : `set ${urlFrom} to it, for workers too`}`,
     ...proposal.advice,
     ...(context.usesGlue ? uuidNotices(types, "declare type: 'string'") : []),
-    ...describeSchedule(proposal.cursor ? 'hour' : 'day', zone, new Date()),
+    ...describeSchedule(proposal.cursor ? 'hour' : 'day', context.zone, new Date()),
   ];
   const options = { urlFrom, table, nativeTypes: true, ...(exclude && { exclude }) };
-  return { text: definitionText(name, options, proposal), notes };
+  return { text: definitionText(name, options, proposal, context.zone), notes };
 };

@@ -163,7 +163,7 @@ const childLines = ({ name, list, sql, key, roundingSql }: ChildTable): string[]
 ];
 
 /** The text of a pipeline file. It has no value from the sample, only names and types. */
-export const definitionFor = (name: string, proposal: Proposal): string => {
+export const definitionFor = (name: string, proposal: Proposal, zone = proposedZone): string => {
   const { records, count, columns, key, paging, dates } = proposal;
   const newest = changeTimeOf(columns);
   const children = childTables(name, proposal);
@@ -186,7 +186,7 @@ export const definitionFor = (name: string, proposal: Proposal): string => {
       ? `    pagination: ${literal(paging.pagination)},`
       : "    // The sample shows no pagination. For a Link header, add pagination: { kind: 'link' }.",
     '  },',
-    `  zone: '${proposedZone}',`,
+    `  zone: '${zone}',`,
     windowComment(proposal),
     `  windows: ${literal(proposedWindows(proposal))},`,
     '  silver: {',

@@ -5,7 +5,7 @@ import { assertFence, type Fence } from '../../platform/ledger/leases.ts';
 import type { Window } from '../../platform/ledger/ledger.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { newId } from '../../shared/ids.ts';
-import type { FetchedAs } from '../definition/request-hash.ts';
+import type { FetchedAs } from '../definition/fetched-as.ts';
 import type { CadenceName } from '../definition/windows.ts';
 import { PipelineError } from '../errors.ts';
 import {

@@ -6,12 +6,12 @@ import {
   keepPersonal,
   withErasures,
 } from '../../lake/lake.ts';
-import { silverHash } from '../definition/code-hash.ts';
 import type { Check, Pipeline } from '../definition/declaration.ts';
+import { silverHash } from '../definition/fingerprints.ts';
 import { allSets, type CaptureSet, waitingSets } from '../extract/capture-sets.ts';
 import { goldInputs, untriedChecks } from '../quality/outcomes.ts';
 import type { CheckResult } from '../quality/run-checks.ts';
-import { isRedefined, readSilverState } from '../runs.ts';
+import { hasNewOrder, isRedefined, readSilverState } from '../runs.ts';
 import { masksOfNewColumns } from '../schema/personal-fields.ts';
 import { ensureSilver, silverTable } from '../schema/silver-tables.ts';
 import type { PipelineDeps } from '../types.ts';
@@ -30,7 +30,7 @@ export const silverStatus = async (
   const state = await readSilverState(pool, pipeline.name);
   return {
     isBuilt: state !== undefined,
-    isChanged: isRedefined(state, pipeline),
+    isChanged: isRedefined(state, pipeline) || hasNewOrder(state, pipeline),
     isStale: (await waitingSets(pool, pipeline.name)).length > 0,
   };
 };

@@ -180,10 +180,14 @@ it('names removed definitions, and the tables that still read them', async () =>
 
   expect(JSON.parse((await project.lastro('plan', '--json')).stdout).tables).toMatchObject([
     {
+      table: 'gold.painel',
+      state: 'failed',
+      detail: expect.stringContaining('whose definition was removed'),
+    },
+    {
       table: 'gold.receita',
       state: 'removed',
       notes: [
-        'gold.painel still reads it',
         'Downstream tables: gold.painel.',
         expect.stringMatching(
           /`lastro table drop gold.receita --yes --force`.*`lastro table keep gold.receita`/,

@@ -2,6 +2,8 @@
  * Plans a change: builds in a draft of the lake what the next pass would build from the stored data, in the same order
  * and with the same code, and compares each table with the stored one.
  */
+import { pathToFileURL } from 'node:url';
+import { type Consolidation, refuseRenamedEvents } from '../../consolidate/consolidate.ts';
 import {
   addProtection,
   compareTables,
@@ -23,13 +25,16 @@ import {
   sourceTables,
   type TableDifference,
   whyAlwaysComputeAll,
+  zoneChoice,
 } from '../../lake/lake.ts';
 import {
+  awaitedDecision,
   draftChecks,
   draftSilver,
   findOutdated,
   keptMasks,
   type Pipeline,
+  refuseRename,
   trackColumns,
 } from '../../pipelines/pipelines.ts';
 import { expectedError } from '../../platform/errors.ts';
@@ -37,7 +42,6 @@ import { messageOf } from '../../shared/errors.ts';
 import { maskText } from '../../shared/mask.ts';
 import { counted } from '../../shared/wording/counted.ts';
 import {
-  alertsOf,
   describeRemovals,
   type GraphDeps,
   type LakeNode,
@@ -67,10 +71,8 @@ export type PlannedTable = {
   readonly detail?: string;
 };
 
-export type PlanDeps = GraphDeps &
+export type PlanDeps = Omit<GraphDeps, 'removed'> &
   ModelDeps & {
-    /** Where pipelines look up their addresses. */
-    readonly env?: NodeJS.ProcessEnv;
     /** Lastro's own pipelines. A plan does not mention one that has never run. */
     readonly builtIn?: readonly string[];
     /** The tables whose definition is gone. */
@@ -134,8 +136,7 @@ const planModel = async (walk: Walk, node: LakeNode, model: SqlModel): Promise<O
   const { draft } = walk;
   if (model.dialect === 'trino') return notCompared("it is in Trino's dialect");
 
-  // A run fails on a domain's unknown table, and lets the other kinds wait for theirs.
-  for (const name of node.kind === 'domain' ? [] : model.reads) {
+  for (const name of model.reads) {
     if (!(await sourceTables(draft, { reads: [name] })))
       return notCompared(`its source ${name} does not exist yet`);
   }
@@ -146,19 +147,23 @@ const planModel = async (walk: Walk, node: LakeNode, model: SqlModel): Promise<O
     ...compared(await compareTables(draft, model)),
     ...(reason !== undefined && { notes: [`every refresh computes all partitions, because ${reason}`] }),
   };
-  if (node.kind === 'gold' || (node.kind === 'domain' && alertsOf(node).length === 0)) return outcome;
+  const queries = (node.kind === 'transform' && node.transform?.alerts) || [];
 
-  const { firing, errors } = await evaluateAlerts(
-    draft,
-    { model, alerts: alertsOf(node) },
-    { countsOnly: true },
-  );
+  const { firing, errors } = await evaluateAlerts(draft, { model, alerts: queries }, { countsOnly: true });
   const alerts = firing.map(({ name, severity, rows }) => ({ name, severity, rows }));
   if (errors.size === 0) return { ...outcome, alerts };
 
   const details = await Array.fromAsync(errors.values(), (error) => printableError(walk, node, error));
   return { ...outcome, alerts, state: 'failed', detail: details.join('; ') };
 };
+
+const removedOwners = ({ removed = [] }: Walk): string[] => removed.map(({ owner }) => owner);
+
+/** A run records a local source by its URL. */
+const entryOf = ({ input }: Consolidation): Consolidation['input'] => ({
+  ...input,
+  source: input.source.includes('://') ? input.source : pathToFileURL(input.source).href,
+});
 
 const compute = async (
   walk: Walk,
@@ -169,6 +174,14 @@ const compute = async (
   const hasResponses = node.kind === 'pipeline' && (definition !== 'new' || isStale);
 
   try {
+    if (node.kind === 'pipeline')
+      await refuseRename({ env: {}, ...walk }, node.pipeline, removedOwners(walk));
+    if (node.kind === 'consolidation')
+      await refuseRenamedEvents(
+        walk,
+        entryOf(node.consolidation),
+        walk.removed?.map(({ table }) => table),
+      );
     if (model) return await planModel(walk, node, { ...model, isRedefined });
     return hasResponses
       ? await planSilver(walk, node.model.table, node.pipeline)
@@ -188,7 +201,7 @@ const compute = async (
 
 const isBuiltIn = ({ builtIn = [] }: Walk, node: LakeNode): boolean =>
   (node.kind === 'pipeline' && builtIn.includes(node.pipeline.name)) ||
-  (node.kind === 'gold' && builtIn.includes(node.gold.owner));
+  (node.kind === 'transform' && builtIn.includes(node.pipeline ?? ''));
 
 /** Plans one table, after its sources. Returns undefined if the next pass would leave it alone. */
 const planNode = async (walk: Walk, node: LakeNode): Promise<PlannedTable | undefined> => {
@@ -204,10 +217,22 @@ const planNode = async (walk: Walk, node: LakeNode): Promise<PlannedTable | unde
 
   const bySources =
     sources.length > 0 ? `reads ${sources.map((source) => source.table).join(', ')}` : 'stale anyway';
-  const reason = status.definition === 'same' ? bySources : `${status.definition} definition`;
+  const reasons = {
+    same: bySources,
+    new: 'new definition',
+    changed: 'changed definition',
+    rezoned: 'changed time zone',
+  };
+  const reason = reasons[status.definition];
   const wasStale = status.isStale || sources.some((source) => source.wasStale);
 
   const blocker = sources.find(isUnplanned);
+  const wait = node.kind === 'transform' && node.wait;
+  if (wait) {
+    const state = wait === zoneChoice ? 'failed' : 'not-compared';
+    return { table, reason, wasStale, state, detail: `it waits for ${wait}` };
+  }
+
   const outcome = blocker
     ? notCompared(
         `its source ${blocker.table} ${blocker.state === 'failed' ? 'would fail' : 'was not compared'}`,
@@ -274,7 +299,10 @@ const planRequests = async (
     reason: 'changed request',
     wasStale: false,
   };
-  return { ...entry, notes: [...(entry.notes ?? []), outdated.notice] };
+  const notes = [...(entry.notes ?? []), outdated.notice];
+  return (await awaitedDecision({ pool, env }, pipeline))
+    ? { ...entry, notes, state: 'failed' }
+    : { ...entry, notes };
 };
 
 /** Returns the protection that a run would record on a node's table. */
@@ -317,17 +345,15 @@ const undefinedTables = async (walk: Walk, graph: readonly LakeNode[]): Promise<
   const removals = await describeRemovals(walk.pool, walk.removed ?? []);
   const tables = removals.map((removal): PlannedTable => {
     const { table } = removal;
-    const readers = graph.filter(({ model }) => model.reads.includes(table)).map(({ model }) => model.table);
 
     // The records do not show what the planned definitions read.
     const undeclared = removal.downstream.filter((name) => !graph.some(({ model }) => model.table === name));
     const isFrozen = (name: string): boolean => name === table || undeclared.includes(name);
-    const planned = downstream(graph, ({ model }) => model.reads.some(isFrozen)).map(
-      ({ model }) => model.table,
-    );
-    const advice = removalAdvice({ ...removal, downstream: [...planned, ...undeclared].sort() });
-
-    const notes = [...readers.map((name) => `${name} still reads it`), ...advice];
+    const planned = downstream(
+      graph.map((node) => ({ model: node.model })),
+      ({ model }) => model.reads.some(isFrozen),
+    ).map(({ model }) => model.table);
+    const notes = removalAdvice({ ...removal, downstream: [...planned, ...undeclared].sort() });
     return { table, state: 'removed', reason: 'removed definition', wasStale: false, notes };
   });
 
@@ -356,7 +382,7 @@ export type Plan = {
 
 export const planLake = async (deps: PlanDeps): Promise<Plan> => {
   const takenOver = (deps.removed ?? []).filter(({ isRedeclared }) => isRedeclared).map(({ table }) => table);
-  const graph = await lakeGraph({ ...deps, takenOver });
+  const graph = await lakeGraph({ ...deps, removed: deps.removed?.map(({ table }) => table) });
 
   // A column that only the planned definitions make personal must be hidden among the old values too.
   const baseline = await openDraft(deps);

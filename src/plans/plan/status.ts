@@ -1,18 +1,25 @@
 /** Compares the definitions at hand with the records of what was built. It reads no data file. */
 
-import { builtHashes, findTable, readStaleness, staleModels } from '../../lake/lake.ts';
-import { goldQueryHash, silverStatus } from '../../pipelines/pipelines.ts';
-import { type GraphDeps, type LakeNode, sqlModelOf, whyStale } from '../../transforms/transforms.ts';
+import {
+  builtHashes,
+  findTable,
+  isRedefined,
+  readStaleness,
+  staleModels,
+  whyStale,
+} from '../../lake/lake.ts';
+import { silverStatus } from '../../pipelines/pipelines.ts';
+import { type GraphDeps, type LakeNode, sqlModelOf } from '../../transforms/transforms.ts';
 
 export type Status = {
-  readonly definition: 'new' | 'changed' | 'same';
+  readonly definition: 'new' | 'changed' | 'rezoned' | 'same';
   /** Whether the next pass would rebuild the table even with the stored definition. */
   readonly isStale: boolean;
   /** See `SqlModel.isRedefined`. */
   readonly isRedefined?: boolean;
 };
 
-export const statusOf = async (deps: GraphDeps, node: LakeNode): Promise<Status> => {
+export const statusOf = async (deps: Omit<GraphDeps, 'removed'>, node: LakeNode): Promise<Status> => {
   const { pool, lake } = deps;
   const { table } = node.model;
 
@@ -28,11 +35,18 @@ export const statusOf = async (deps: GraphDeps, node: LakeNode): Promise<Status>
   const built = (await builtHashes(pool, [table])).get(table);
   if (built === undefined) return { definition: 'new', isStale: false };
   if (built !== model.hash) {
-    const isRedefined = node.kind !== 'gold' || !built.startsWith(goldQueryHash(node.gold.gold));
-    return { definition: 'changed', isStale: (await staleModels(pool)).has(table), isRedefined };
+    return {
+      definition: 'changed',
+      isStale: (await staleModels(pool)).has(table),
+      isRedefined: isRedefined(model, built),
+    };
   }
 
-  const transform = node.kind === 'file' && node.file.transform;
-  const staleness = await (transform ? whyStale(deps, transform) : readStaleness(pool, model));
+  if ((await readStaleness(pool, model))?.isRezoned) {
+    return { definition: 'rezoned', isStale: (await staleModels(pool)).has(table) };
+  }
+
+  const transform = node.kind === 'transform' ? node.transform : undefined;
+  const staleness = transform && (await whyStale(deps, transform));
   return { definition: 'same', isStale: staleness !== undefined };
 };

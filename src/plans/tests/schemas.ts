@@ -1,8 +1,9 @@
 import { bulkhead } from 'cockatiel';
-import { draftEmptyEvents, prepareDomain } from '../../consolidate/consolidate.ts';
+import { draftEmptyEvents } from '../../consolidate/consolidate.ts';
 import {
   createTable,
   type Draft,
+  defineMacros,
   describeOnDuckDb,
   findTable,
   isDuckDbError,
@@ -19,10 +20,12 @@ export type Schemas = (table: string) => Promise<TypedColumn[] | undefined>;
 const createEmpty = async (draft: Draft, node: LakeNode): Promise<void> => {
   if (node.kind === 'pipeline') await draftEmptySilver(draft, node.pipeline);
   if (node.kind === 'consolidation') await draftEmptyEvents(draft, node.model.table);
-  if (node.kind === 'domain') await prepareDomain(draft, node.domain);
 
   const model = sqlModelOf(node);
-  if (model) await createTable(draft.lake, model.table, { columns: await describeOnDuckDb(draft, model) });
+  if (!model) return;
+
+  await defineMacros(draft.session, model);
+  await createTable(draft.lake, model.table, { columns: await describeOnDuckDb(draft, model) });
 };
 
 /** Derives tables' columns by creating them, and all tables upstream, without rows in an empty draft. */

@@ -1,63 +1,22 @@
-/** Warnings about transforms, domains and gold tables. */
-import { join, resolve } from 'node:path';
-import {
-  type Consolidation,
-  currentFolder,
-  type Domain,
-  domainNode,
-  domainsOf,
-} from '../../consolidate/consolidate.ts';
-import {
-  builtHashes,
-  currentSchema,
-  findReadableTable,
-  type LineWarning,
-  openEmptyDraft,
-} from '../../lake/lake.ts';
+/** Warnings about the files beside domains, and the descriptions of gold tables. */
+import { resolve } from 'node:path';
+import { type Consolidation, currentFolder, type Domain, domainsOf } from '../../consolidate/consolidate.ts';
+import { builtHashes, currentSchema, findReadableTable } from '../../lake/lake.ts';
 import { goldHash, goldTable } from '../../pipelines/pipelines.ts';
 import { type DefinitionWarning, unlessInvalid } from '../../platform/cli/definition-warnings.ts';
-import { openDuckDb } from '../../platform/duckdb/session.ts';
 import { nearest } from '../../shared/edit-distance.ts';
-import { loadTransforms } from '../../transforms/transforms.ts';
 import type { WarningContext, WarningSource } from './context.ts';
 import { notLoadedText, visibleFiles } from './files.ts';
-
-const inFile = (file: string, warnings: readonly LineWarning[]): DefinitionWarning[] =>
-  warnings.toSorted((one, other) => one.line - other.line).map((warning) => ({ file, ...warning }));
-
-export const transformHeaders: WarningSource = async ({ config: { LASTRO_TRANSFORMS: folder } }) =>
-  (await loadTransforms(folder)).flatMap(({ path, transform }) =>
-    inFile(join(folder ?? '', path), transform?.warnings ?? []),
-  );
-
-/** Only the SQL shows whether `-- partition:` names a column, so other domains need no DuckDB session. */
-const headerWarnings = async (
-  { stored }: WarningContext,
-  events: string,
-  domains: readonly Domain[],
-): Promise<DefinitionWarning[]> => {
-  if (domains.every(({ partition }) => partition === undefined)) {
-    return domains.flatMap(({ file, warnings }) => inFile(file, warnings));
-  }
-
-  await using session = await openDuckDb({ threads: 1 });
-  const { lake } = stored ?? (await openEmptyDraft(session));
-  const nodes = await Array.fromAsync(domains, (domain) => domainNode({ lake, session }, events, domain));
-  return nodes.flatMap(({ domain, warnings }) => inFile(domain.file, warnings));
-};
 
 /** Says why a file in a folder of domains is ignored, if it is. */
 const whyIgnored = (path: string, domains: readonly Domain[]): string | undefined => {
   if (/\.sql$/i.test(path) && path.includes('/')) {
     return notLoadedText;
   }
-  if (/\.sql$/i.test(path)) {
-    return path.endsWith('.sql') ? undefined : 'it is not loaded; write the extension .sql in lower case';
-  }
 
   const name = /^([^/]+)\.schema\.json$/.exec(path)?.[1];
   const domain = domains.find((each) => each.name === name);
-  if (name === undefined || domain?.feedback) {
+  if (name === undefined || domain?.fault || domain?.parsed?.feedback) {
     return undefined;
   }
 
@@ -74,7 +33,7 @@ const domainWarnings = async (
   context: WarningContext,
   consolidation: Consolidation,
 ): Promise<DefinitionWarning[]> => {
-  const { table, domains: stored } = consolidation.input;
+  const { domains: stored } = consolidation.input;
   const domains = await unlessInvalid(() => domainsOf(consolidation));
   if (stored === undefined || !domains) {
     return [];
@@ -88,7 +47,7 @@ const domainWarnings = async (
   const isSchemaFolder =
     consolidation.input.schema !== undefined && currentFolder(consolidation.input.schema) === folder;
 
-  const ignored = (await visibleFiles(folder)).flatMap((path) => {
+  return (await visibleFiles(folder)).flatMap((path) => {
     const file = resolve(folder, path);
     const isUsed =
       otherPlaces.some((place) => `${file}/`.startsWith(`${place}/`)) ||
@@ -96,7 +55,6 @@ const domainWarnings = async (
     const text = isUsed ? undefined : whyIgnored(path, domains);
     return text === undefined ? [] : { file, text };
   });
-  return [...ignored, ...(await headerWarnings(context, table, domains))];
 };
 
 export const domainFiles: WarningSource = async (context) =>

@@ -37,7 +37,6 @@ const mistakes: [path: string, text: string, warning: string][] = [
   ['pipelines/antigas/metas.ts', salesPipeline(), ': files in subfolders are not loaded'],
   ['pipelines/metas.yml', 'name: metas', ': only .ts, .mts, .js and .mjs files are loaded'],
   ['pipelines/lojas.ts', twoPipelines, ': the export caixas is not loaded'],
-  ['files/domains/Total.SQL', refundsDomain(), ': it is not loaded; write the extension .sql in lower case'],
   ['files/domains/antigos/total.sql', refundsDomain(), ': files in subfolders are not loaded'],
   [
     'files/domains/estorno.schema.json',
@@ -49,22 +48,7 @@ const mistakes: [path: string, text: string, warning: string][] = [
     '{}',
     ': it describes Kafka feedback, which estornos.sql does not send',
   ],
-  [
-    'files/domains/dias.sql',
-    `-- partition: daily\n${refundsDomain()}`,
-    ':1: `-- partition: daily` is only a comment',
-  ],
-  [
-    'files/domains/itens.sql',
-    `-- unwrap: yes\n${refundsDomain()}`,
-    ':1: expected `-- unwrap:` true or false',
-  ],
   ['transforms/gold/schema.yml', 'version: 2', ': only .sql files are loaded'],
-  [
-    'transforms/gold/hoje.sql',
-    '-- Timezone: America/Bahia\nSELECT 1 AS n',
-    ':1: this line is only a comment',
-  ],
   [
     'alert-routes.yml',
     routes('tabel: gold.painel'),
@@ -97,6 +81,27 @@ it('doctor and plan name everything that has no effect, and only --strict fails'
   expect(warnings).toHaveLength(mistakes.length);
   expect(await planned()).toEqual(warnings);
   expect([exitCode, (await doctor('--strict')).exitCode]).toEqual([0, 1]);
+});
+
+it.each([
+  ['files/domains/Total.SQL', refundsDomain(), 'expected a file name of lower-case letters'],
+  ['files/domains/dias.sql', `-- zona: America/Bahia\n${refundsDomain()}`, 'Did you mean `-- zone:`?'],
+  [
+    'transforms/gold/hoje.sql',
+    '-- Timezone: America/Bahia\nSELECT 1 AS n',
+    'did you mean `-- zone: America/Bahia`',
+  ],
+  ['pipelines/vendas.ts', salesPipeline().replace('about:', "zona: 'UTC', about:"), 'did you mean zone?'],
+])('doctor and plan fail for a mistake in %s, with the likely spelling', async (path, text, advice) => {
+  await project.edit({ [path]: text });
+
+  for (const command of [['doctor', '--config-only', '--no-secrets'], ['plan']] as const) {
+    const [name, ...args] = command;
+    expect(await project.lastro(name, ...args)).toMatchObject({
+      exitCode: 1,
+      stdout: expect.stringContaining(advice),
+    });
+  }
 });
 
 it('says nothing of helper modules, data files and hidden folders', async () => {

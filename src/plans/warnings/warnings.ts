@@ -4,7 +4,7 @@ import { declaredConsolidations, scheduledConsolidations } from '../../consolida
 import { loadPipelines } from '../../pipelines/pipelines.ts';
 import { formatWarning, unlessInvalid } from '../../platform/cli/definition-warnings.ts';
 import type { WarningContext, WarningDeps, WarningSource } from './context.ts';
-import { describedColumns, domainFiles, transformHeaders } from './derived-tables.ts';
+import { describedColumns, domainFiles } from './derived-tables.ts';
 import { ignoredBesideTransforms, ignoredExports, ignoredScripts } from './files.ts';
 import { consolidationOptions, creditModels, pipelineOptions } from './options.ts';
 import { policyEntries, routeLabels } from './references.ts';
@@ -17,7 +17,6 @@ const sources: readonly WarningSource[] = [
   consolidationOptions,
   domainFiles,
   ignoredBesideTransforms,
-  transformHeaders,
   creditModels,
   routeLabels,
   policyEntries,

@@ -8,6 +8,8 @@ import type { Config } from '../config.ts';
  * to `stderr`. `postgres` is lazy: a command that never calls it starts no database.
  */
 export type CliContext = {
+  /** Refreshes these derived tables and those downstream, and returns a line for each. Only the entry point knows them all. */
+  readonly refreshDownstream?: (tables: readonly string[]) => Promise<string[]>;
   readonly env: NodeJS.ProcessEnv;
   readonly stdin: Readable;
   readonly stdout: Writable;

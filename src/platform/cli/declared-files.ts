@@ -3,6 +3,7 @@ import { basename, dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { messageOf } from '../../shared/errors.ts';
 import { ExpectedError } from '../errors.ts';
+import { loadContained } from './contained-load.ts';
 import { allowDefinitionImports } from './definition-imports.ts';
 
 /** A file that yields no declaration, with the reason. It does not prevent other files from being used. */
@@ -81,8 +82,11 @@ const loadFile = async <Kit, Declaration>(
     // Node caches modules by URL. Adding the modification time makes a worker reload a file that was edited.
     const { mtimeMs } = await stat(file);
     const address = `${pathToFileURL(file).href}${fresh ? `?changed=${Math.round(mtimeMs * 1000)}` : ''}`;
-    module = await import(address);
-    given = typeof module['default'] === 'function' ? module['default'](kit) : module['default'];
+    const load = async (): Promise<[Record<string, unknown>, unknown]> => {
+      const exports = await import(address);
+      return [exports, typeof exports.default === 'function' ? exports.default(kit) : exports.default];
+    };
+    [module, given] = await (fresh ? loadContained(address, load) : load());
   } catch (error) {
     if (error instanceof ExpectedError) return { file, error: error.message };
     const reason = error instanceof Error ? (error.stack ?? error.message) : String(error);

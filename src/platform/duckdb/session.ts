@@ -33,10 +33,11 @@ export type RowObject = Record<string, Json>;
 
 type ErrorMap = (error: unknown) => unknown;
 
-/** Settings that decide what users' SQL means. Tables that are stored already were computed with them. */
+/** Settings that decide what users' SQL means. With two of them, every division by zero gives null. */
 const dialectSettings = {
   lambda_syntax: 'ENABLE_SINGLE_ARROW',
   error_on_division_by_zero: 'false',
+  ieee_floating_point_ops: 'false',
   regex_match_operator_semantics: 'full',
   legacy_disable_null_type: 'true',
   table_function_identifier_conversion: 'ENABLE_IMPLICIT_STRING',

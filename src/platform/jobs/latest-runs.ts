@@ -37,9 +37,6 @@ export const openFailuresSql = `SELECT failed.* FROM runs failed
     AND NOT EXISTS (SELECT FROM runs later WHERE (later.kind, later.subject) = (failed.kind, failed.subject)
       AND later.seq > failed.seq AND later.state = 'done' AND NOT later.details ? 'incomplete')`;
 
-/** SQL for a run's label `kind` in `RunFailed`. A domain's failure takes its consolidation's route, whichever run built it. */
-export const alertKindSql = `CASE kind WHEN 'domains' THEN 'consolidate' ELSE kind END`;
-
 /** SQL for the kind of a report, which is the first word of its run's source. */
 export const reportKindSql = `split_part(source, ' ', 1)`;
 
@@ -59,13 +56,13 @@ export const failedSubjects = async (db: Db, labels: RunSubject): Promise<[RunSu
   const { rows } = await db.query<RunSubject>(
     `SELECT kind, subject FROM (
        SELECT *, CASE kind WHEN 'report' THEN min(subject) OVER (PARTITION BY ${reportKindSql}) ELSE subject END AS label
-       FROM (${alertingFailuresSql}) f WHERE ${alertKindSql} = $1
+       FROM (${alertingFailuresSql}) f WHERE kind = $1
      ) labelled WHERE label = $2 ORDER BY seq DESC`,
     [labels.kind, labels.subject],
   );
 
   const [latest = labels, ...earlier] = rows;
-  return [latest, ...earlier.filter(({ kind }) => kind === latest.kind)];
+  return [latest, ...earlier];
 };
 
 /** The subjects of a kind that have not recovered from a failure. */
@@ -86,10 +83,10 @@ export const retireFailures = async (db: Db, kind: string, subject: string): Pro
   );
 };
 
-/** Ends the alerts of a table that was dropped. The subject of a gold table's runs lacks the namespace. */
+/** Ends the alerts of a table that was dropped. */
 export const retireTableFailures = async (db: Db, table: string): Promise<void> => {
   const { rows } = await db.query<Pick<Run, 'kind' | 'subject'>>(
-    `SELECT kind, subject FROM (${openFailuresSql}) f WHERE subject = $1 OR (kind = 'gold' AND 'gold.' || subject = $1)`,
+    `SELECT kind, subject FROM (${openFailuresSql}) f WHERE subject = $1`,
     [table],
   );
   for (const { kind, subject } of rows) await retireFailures(db, kind, subject);

@@ -8,6 +8,7 @@
  * It queues nothing. If a run fails or the pass is killed, the work is still due, and the next pass finds it without
  * waiting for a back-off.
  */
+
 import { randomUUID } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { isDeepStrictEqual } from 'node:util';
@@ -16,6 +17,7 @@ import { maskText } from '../../shared/mask.ts';
 import { mapSettled } from '../concurrency.ts';
 import type { Db } from '../postgres/pool.ts';
 import { dueSchedules, isScheduleDue, recordCompleted } from './completions.ts';
+import { inPassEnv } from './in-pass.ts';
 import { type JobReport, type Performed, perform, type RunWorkDeps } from './perform.ts';
 import { heartbeatSeconds } from './queue.ts';
 import { runQueue } from './run-kinds.ts';
@@ -28,8 +30,6 @@ export type Step<Deps> = {
   readonly work: Work<Deps>;
   /** Whether it is the turn of a due subject. One that must wait stays due. */
   readonly admits?: (subject: string) => Promise<boolean>;
-  /** Returns variables for the environment of the next command. */
-  readonly env?: () => Promise<NodeJS.ProcessEnv>;
 };
 
 type Visit<Deps> = Step<Deps> & {
@@ -67,7 +67,7 @@ const isTaken = async (db: Db, queue: string, input: object): Promise<boolean> =
 };
 
 const attempt = async <Deps extends PassDeps>(
-  { deps, kind, env, jobIds }: Visit<Deps>,
+  { deps, kind, jobIds }: Visit<Deps>,
   job: DueRun<object>,
   storedId: string | undefined,
 ): Promise<Performed> => {
@@ -84,7 +84,7 @@ const attempt = async <Deps extends PassDeps>(
       id: storedId ?? randomUUID(),
       signal: deps.signal,
       flags: job.flags,
-      env: await env?.(),
+      env: inPassEnv,
     };
     jobIds.push(options.id);
     return await perform(deps, kind, job, options);

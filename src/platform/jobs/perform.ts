@@ -56,6 +56,7 @@ export type PerformOptions = Pick<JobContext, 'id' | 'signal'> & {
   /** Added to the command line and its environment. They are not stored, so a retry does not have them. */
   readonly flags?: readonly string[] | undefined;
   readonly env?: NodeJS.ProcessEnv | undefined;
+  readonly lacksDefinition?: boolean | undefined;
 };
 
 const isRequested = ({ retriedBy = automatic }: RunJob<object>): boolean => retriedBy !== automatic;
@@ -78,17 +79,18 @@ const reasonToDrop = async <Input extends object>(
 /** After this many returns, no worker is likely to have the folder. The job then runs, so that its failure is reported. */
 const maxReturns = 30;
 
-/** Returns a job to its queue if this worker lacks one of its folders, and says whether it did. */
+/** Returns a job to its queue if this worker lacks its definition or one of its folders, and says whether it did. */
 const leaveToOthers = async <Input extends object>(
   { db, jobs, permanentRole }: RunWorkDeps,
   kind: RunKind<Input>,
   job: RunJob<Input>,
+  { lacksDefinition }: PerformOptions,
 ): Promise<boolean> => {
   const { input, returns = 0 } = job;
   if (permanentRole === undefined || returns >= maxReturns) return false;
 
   const hasFolders = (kind.folders?.(input) ?? []).every(existsSync);
-  if (hasFolders) return false;
+  if (hasFolders && !lacksDefinition) return false;
 
   // The delay varies, so that the same worker is not always the next one to poll.
   const options = { key: kind.subject(input), afterSeconds: randomInt(1, 6) };
@@ -207,7 +209,7 @@ export const perform = async <Input extends object>(
     log.warn(about, `retry dropped: ${dropped}`);
     return {};
   }
-  if (await leaveToOthers(deps, kind, job)) {
+  if (await leaveToOthers(deps, kind, job, options)) {
     log.info(about, 'run left to a worker that has its folders');
     return {};
   }

@@ -1,5 +1,5 @@
 import { type GaugeDeps, queriedGauge } from '../postgres/queried-gauge.ts';
-import { alertingFailuresSql, alertKindSql, reportKindSql } from './latest-runs.ts';
+import { alertingFailuresSql, reportKindSql } from './latest-runs.ts';
 
 const recentRuns = 2_000;
 
@@ -38,7 +38,7 @@ export const watchRuns = (deps: GaugeDeps): void => {
       help: '1 if the latest finished run failed, otherwise 0. Incomplete runs and failures at a terminal do not count.',
       labelNames,
     },
-    `SELECT ${alertKindSql} AS kind, subject, max(value) AS value FROM (
+    `SELECT kind, subject, max(value) AS value FROM (
        (${newestRuns('0', "NOT details ? 'incomplete'")})
        UNION ALL SELECT kind, subject, 1 FROM (${alertingFailuresSql}) failed WHERE ${isAlertingSql}
      ) series GROUP BY 1, 2`,

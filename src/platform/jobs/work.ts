@@ -57,6 +57,8 @@ export type WorkKind<Input extends object, Deps> = RunKind<Input> & {
   readonly poll?: Poll;
   /** Whether a job must not run, because another schedule has taken its place. */
   readonly isReplaced?: (deps: Deps, job: RunJob<object>) => boolean;
+  /** Whether this worker lacks the definition of a job's subject. One with a role then leaves the job to others. */
+  readonly lacksDefinition?: (deps: Deps, job: RunJob<object>) => Promise<boolean>;
   /** If true, a command may also perform the runs of related subjects, which a pass then reports. */
   readonly runsRelated?: boolean;
   /** How many subjects one worker runs at once. Default: 1. */
@@ -105,7 +107,7 @@ export const prepareWork = async <Deps extends RunWorkDeps>(
 /** Processes the queued jobs of one kind of run, each in a child process, until the job system is closed. */
 export const workOnRuns = async <Deps extends RunWorkDeps>(
   deps: Deps,
-  kind: RunKind<object> & Pick<WorkKind<object, Deps>, 'isReplaced'>,
+  kind: RunKind<object> & Pick<WorkKind<object, Deps>, 'isReplaced' | 'lacksDefinition'>,
   concurrency = 1,
 ): Promise<void> => {
   const { db, jobs } = deps;
@@ -116,7 +118,8 @@ export const workOnRuns = async <Deps extends RunWorkDeps>(
     await jobs.work(runQueue(kind), 1, async (job, context) => {
       if (kind.isReplaced?.(deps, job)) return;
 
-      const { report, failure } = await perform(deps, kind, job, context);
+      const lacksDefinition = deps.permanentRole !== undefined && (await kind.lacksDefinition?.(deps, job));
+      const { report, failure } = await perform(deps, kind, job, { ...context, lacksDefinition });
       if (failure) throw failure;
 
       const hasFinished =

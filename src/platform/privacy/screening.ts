@@ -98,13 +98,16 @@ type Tally = Request &
 const outcomes = { delete: 'left_out', anonymise: 'anonymised', new: 'stored' } as const;
 
 const readJudge = async (db: Db | undefined, place: string, original: string): Promise<Judge> => {
-  const batches = await db?.query<{ id: string; treatment: Treatment; hashes: string[] }>(
-    'SELECT suppression_id AS id, treatment, hashes FROM erased_records WHERE place = $1 ORDER BY remembered_at',
+  const batches = await db?.query<{ id: string; treatment: Treatment; hashes: string[]; name: string }>(
+    `SELECT suppression_id AS id, treatment, hashes, coalesce(hashed_in, place) AS name FROM erased_records
+     WHERE place = $1 ORDER BY remembered_at`,
     [place],
   );
   const treatments = new Map<string, Treatment>();
   for (const { id, treatment, hashes } of batches?.rows ?? [])
     for (const hash of hashes) treatments.set(`${id} ${hash}`, treatment);
+  // A hash includes the name that the table had then. A later erasure overrides an earlier one.
+  const names = [...new Set(batches?.rows.map(({ name }) => name).reverse())];
 
   const keptAll = await db?.query<{ id: string }>(
     `SELECT suppression_id AS id FROM erased_records WHERE place <> $1 GROUP BY 1 HAVING bool_and(treatment = 'keep')`,
@@ -121,7 +124,9 @@ const readJudge = async (db: Db | undefined, place: string, original: string): P
   return ({ suppressions }, identities) => {
     for (const suppression of suppressions)
       for (const identity of identities) {
-        const treatment = treatments.get(`${suppression.id} ${suppression.hashOf(`${place} ${identity}`)}`);
+        const treatment = names
+          .map((name) => treatments.get(`${suppression.id} ${suppression.hashOf(`${name} ${identity}`)}`))
+          .find(Boolean);
         if (!treatment) continue;
 
         if (!suppression.hasEnded) return { treatment, suppression };

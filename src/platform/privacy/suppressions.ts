@@ -290,6 +290,18 @@ export const rememberRecords = async (
   }
 };
 
+/** Makes the erasures in a table apply under its new name. They stay under the old one too, which a restore may bring back. */
+export const copyErasedRecords = async (db: Db, from: string, to: string): Promise<void> => {
+  await db.query(
+    `INSERT INTO erased_records (batch_id, suppression_id, place, treatment, records, hashes, remembered_at, hashed_in)
+     SELECT md5(batch_id || $2), suppression_id, $2, treatment, records, hashes, remembered_at, coalesce(hashed_in, place)
+     FROM erased_records e WHERE place = $1 AND NOT EXISTS (
+       SELECT FROM erased_records WHERE (place, suppression_id, treatment, hashes) = ($2, e.suppression_id, e.treatment, e.hashes))
+     ON CONFLICT (batch_id) DO UPDATE SET hashes = excluded.hashes, remembered_at = excluded.remembered_at`,
+    [from, to],
+  );
+};
+
 export type ErasedKey = {
   readonly hash: string;
   readonly treatment: Treatment;

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { isTimeZone } from '../../shared/zones.ts';
 import { byteSize, count, type Topic, url } from '../setting-schemas.ts';
 
 export const lakeTopic = {
@@ -56,6 +57,14 @@ export const lakeTopic = {
     SQL_API_SECONDS: {
       about: 'Timeout of a query sent to the API, in seconds.',
       schema: count(1, 900).default(30),
+    },
+    LASTRO_ZONE: {
+      about:
+        'Time zone in which SQL cuts days and reads times without an offset, unless it names one. Default: `America/Sao_Paulo`. A change rebuilds the derived tables that depend on it.',
+      schema: z
+        .string()
+        .refine(isTimeZone, 'expected a time zone such as America/Sao_Paulo or UTC')
+        .optional(),
     },
     SQL_ENGINE: {
       about: 'Engine that runs SQL over the lake.',

@@ -3,7 +3,7 @@
 import { resolve } from 'node:path';
 import { domainsOf, domainTable, scheduledConsolidations } from '../../consolidate/consolidate.ts';
 import { transformOwner } from '../../lake/lake.ts';
-import { goldTable, loadPipelines, silverTable } from '../../pipelines/pipelines.ts';
+import { goldOwner, goldTable, loadPipelines, silverTable } from '../../pipelines/pipelines.ts';
 import { unlessInvalid } from '../../platform/cli/definition-warnings.ts';
 import type { Config } from '../../platform/config.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
@@ -28,7 +28,6 @@ export type Family = {
   readonly isInDoubt: (owner: string) => boolean;
 };
 
-export const goldOwner = 'pipelines';
 export const consolidationOwner = 'consolidation';
 
 export const pipelineOwning = (owner: string): string | undefined => /^pipeline (.+)$/.exec(owner)?.[1];

@@ -1,5 +1,4 @@
 /** Says what depends on a table that no definition builds, and what to do about it. */
-import { lackedBySuccessors } from '../../consolidate/consolidate.ts';
 import { dependentModels } from '../../lake/lake.ts';
 import { pipelineTables } from '../../pipelines/pipelines.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
@@ -19,21 +18,11 @@ export type Removal = {
   readonly keepCommand: string;
 };
 
-const lossesOf = async (db: Db, table: string, owner: string): Promise<string[]> => {
-  const undo = 'To undo a rename, restore the old name.';
-  if (pipelineOwning(owner) !== undefined) {
-    return [
-      `Its bronze and history may be the only copy: a renamed pipeline loads only what the source has now. ${undo}`,
-    ];
-  }
-  if (owner !== consolidationOwner) {
-    return [];
-  }
-
-  return [
-    ...(await lackedBySuccessors(db, table)),
-    `It may be the only copy of its events: a renamed consolidation loads only the files that the source has now. ${undo}`,
-  ];
+const lossesOf = (table: string, owner: string): string[] => {
+  const name = owner === consolidationOwner ? table : pipelineOwning(owner);
+  return name === undefined
+    ? []
+    : [`It may be the only copy of its data. If you renamed it: lastro rename ${name} NEW_NAME.`];
 };
 
 const removalOf = async (db: Db, { table, owner }: RemovedTable): Promise<Removal> => {
@@ -50,7 +39,7 @@ const removalOf = async (db: Db, { table, owner }: RemovedTable): Promise<Remova
     table,
     downstream,
     publications: rows.map(({ name }) => name),
-    losses: await lossesOf(db, table, owner),
+    losses: lossesOf(table, owner),
     dropCommand:
       pipeline === undefined
         ? `lastro table drop ${table} --yes --force`

@@ -151,7 +151,7 @@ it('lets a transform take over a domain, with its history, once its query succee
   };
   const before = await described();
   const sql = 'SELECT dia, total AS valor FROM gold.receita';
-  expect(await run(sql)).toContain('it belongs to domains of loja.eventos');
+  expect(await run(sql)).toMatch(/it belongs to .*domains.estornos.sql/);
 
   await remove('files/domains/estornos.sql');
   const { tables } = JSON.parse((await project.lastro('plan', '--json')).stdout);
@@ -166,15 +166,22 @@ it('lets a transform take over a domain, with its history, once its query succee
   expect(await noticesOf()).toEqual([]);
 });
 
-it('says that a renamed consolidation lacks the files that have left the source', async () => {
-  await remove('files/inbox/estornos+0+0000000000.json');
+it('fails the downstream tables of a removed table until it is kept', async () => {
   await project.write({
-    'files/inbox/later.json': '{"id":2}',
-    'consolidations.yml': 'loja.brutos: { source: files/inbox, cron: "0 3 1 1 *" }',
+    'transforms/gold/base.sql': 'SELECT 1 AS n',
+    'transforms/gold/soma.sql': 'FROM gold.base',
   });
-  await project.lastro('consolidate', '--table', 'loja.brutos');
+  await project.lastro('transform', 'run', 'gold.soma');
+  await noticesOf();
+  await remove('transforms/gold/base.sql');
 
-  expect((await noticesOf()).find((notice) => notice.startsWith('loja.eventos'))).toMatch(
-    /loja.brutos reads the same source, but .* lack the events of 1 file .* only copy/,
-  );
+  const refusal = 'it reads gold.base, whose definition was removed';
+  expect(await project.lastro('plan')).toMatchObject({
+    exitCode: 1,
+    stdout: expect.stringContaining(refusal),
+  });
+  await expect(project.lastro('transform', 'run', 'gold.soma')).rejects.toThrow(refusal);
+
+  await project.lastro('table', 'keep', 'gold.base');
+  expect((await project.lastro('transform', 'run', 'gold.soma')).stdout).toContain('gold.soma: 1 row');
 });

@@ -2,8 +2,15 @@
  * The one list of tables that no definition builds. A table is on it only if its definition is known to be removed:
  * workers record which folder declares each table, and that folder, read without an error, no longer does.
  */
-import { findReadableTable, isModelOwner, isWrittenSinceRemoval, ownerProperty } from '../../lake/lake.ts';
+import {
+  findReadableTable,
+  isModelOwner,
+  isWrittenSinceRemoval,
+  ownerProperty,
+  transformOwner,
+} from '../../lake/lake.ts';
 import { ExpectedError } from '../../platform/errors.ts';
+import { retireFailures } from '../../platform/jobs/latest-runs.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { type Declaration, type Family, readFamilies } from './declared.ts';
 import { type Owned, type RemovalDeps, unrecordedRemovals } from './unrecorded.ts';
@@ -160,6 +167,11 @@ export const recordDefinitions = async (deps: RemovalDeps): Promise<void> => {
     );
   }
   await recordDeclarations(deps, found);
+
+  const declared = new Set(found.declarations.map(({ table }) => table));
+  for (const { table } of [...removed, ...obsolete].filter((each) => !declared.has(each.table))) {
+    await retireFailures(deps.pool, transformOwner, table);
+  }
 };
 
 /**

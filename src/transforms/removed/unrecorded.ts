@@ -15,6 +15,7 @@ import {
   type Table,
   transformOwner,
 } from '../../lake/lake.ts';
+import { goldOwner } from '../../pipelines/pipelines.ts';
 import { isUnattended } from '../../platform/jobs/retry-policy.ts';
 import { findRun, listRuns, type Run } from '../../platform/jobs/runs.ts';
 import { isGone, knownFiles } from '../store.ts';
@@ -23,7 +24,6 @@ import {
   type DeclaredDeps,
   eventsOwning,
   type Family,
-  goldOwner,
   pipelineOwning,
 } from './declared.ts';
 
@@ -58,13 +58,12 @@ const isConsolidationGone = async (
   stored: Table,
 ): Promise<boolean> => {
   const events = eventsOwning(owner) ?? table;
-  const writtenBy = currentSnapshot(stored.metadata)?.summary['lastro.run'];
-  const run =
-    owner === consolidationOwner || writtenBy === undefined
-      ? await lastRun(deps, 'consolidate', events)
-      : await findRun(deps.pool, writtenBy);
+  const writtenBy =
+    owner === consolidationOwner ? undefined : currentSnapshot(stored.metadata)?.summary['lastro.run'];
+  const writer = writtenBy === undefined ? undefined : await findRun(deps.pool, writtenBy);
+  const run = writer ?? (await lastRun(deps, 'consolidate', events));
 
-  const used = z.object({ domains: z.string() }).safeParse(run?.input).data?.domains;
+  const used = z.object({ domains: z.string() }).safeParse({ ...run?.details, ...run?.input }).data?.domains;
   const declared = (await scheduledConsolidations(deps.pool, deps.config)).find(
     ({ input }) => input.table === events,
   )?.input.domains;
@@ -82,7 +81,7 @@ const wasRemoved = async (deps: RemovalDeps, { table, owner }: Owned, stored: Ta
     return table === `silver.${pipeline}` && isPipelineGone(deps, await lastRun(deps, 'pipeline', pipeline));
   }
   if (owner === goldOwner) {
-    return isPipelineGone(deps, await lastRun(deps, 'gold', stored.name.name));
+    return isPipelineGone(deps, await lastRun(deps, transformOwner, table));
   }
   if (owner === transformOwner) {
     const known = (await knownFiles(pool)).find((file) => file.table === table);

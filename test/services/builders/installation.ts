@@ -1,7 +1,8 @@
 /** An installation with a configuration folder, for tests that compare an edited lake with a fresh one. */
-import { execFile } from 'node:child_process';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
+import { text } from 'node:stream/consumers';
 import { configuredPolicies, openConfiguredLake } from '../../../src/lake/lake.ts';
 import { governedTables } from '../../../src/lake/policies/decide.ts';
 import { describeTable } from '../../../src/lake/table-description.ts';
@@ -38,6 +39,13 @@ const historyColumns = [
 
 const program = join(import.meta.dirname, '../../../src/entry/lastro.ts');
 
+export type Pass = {
+  readonly isFailed: boolean;
+  readonly notices: readonly string[];
+  /** The errors of the failed runs. */
+  readonly errors: readonly string[];
+};
+
 export const openInstallation = async (files: Files) => {
   const database = await testDatabase();
   const { pool } = database;
@@ -59,14 +67,19 @@ export const openInstallation = async (files: Files) => {
   return {
     ...project,
     pool,
-    /** Runs `worker --once` in a process of its own, and returns its notices. It rejects if the pass fails. */
-    pass: async (): Promise<string[]> => {
+    /** Runs `worker --once` in a process of its own. */
+    pass: async (): Promise<Pass> => {
       const args = [program, 'worker', '--role', 'data', '--once', '--json'];
-      const { stdout } = await promisify(execFile)(process.execPath, args, {
+      const child = spawn(process.execPath, args, {
         env: { ...process.env, ...project.settings },
+        stdio: ['ignore', 'pipe', 'ignore'],
       });
-      return JSON.parse(stdout).notices;
+      const [stdout] = await Promise.all([text(child.stdout), once(child, 'close')]);
+
+      const { notices, runs }: { notices: string[]; runs: { error?: string }[] } = JSON.parse(stdout);
+      return { isFailed: child.exitCode !== 0, notices, errors: runs.flatMap(({ error }) => error ?? []) };
     },
+    setZone: (zone: string | undefined): void => void Object.assign(project.settings, { LASTRO_ZONE: zone }),
     /** Returns the state of every table that a definition may declare. */
     state: (): Promise<Record<string, TableState>> =>
       withOpened(openConfiguredLake({ config, pool }), async ({ lake }) => {

@@ -7,7 +7,6 @@ export const flowKinds: Record<DataFlow['kind'], { one: string; many: string }> 
   pipeline: { one: 'Pipeline', many: 'Pipelines' },
   load: { one: 'Carga', many: 'Cargas' },
   consolidate: { one: 'Consolidação', many: 'Consolidações' },
-  gold: { one: 'Tabela gold', many: 'Tabelas gold' },
   transform: { one: 'Transformação', many: 'Transformações' },
   archive: { one: 'Arquivamento', many: 'Arquivamento' },
   stream: { one: 'Stream', many: 'Streams' },

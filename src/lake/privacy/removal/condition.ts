@@ -7,12 +7,18 @@ import { findFilters, toPredicate } from '../../query/duckdb-filters.ts';
 import { parseStatement, TableFunctionError } from '../../query/duckdb-statement.ts';
 import { QueryError } from '../../query/engine.ts';
 import { SqlSyntaxError } from '../../query/parse-tree/parser.ts';
+import { queryUsesZone } from '../../query/zone-use.ts';
 
 /**
  * A DuckDB condition on a table's rows. Every row that matches `sql` also matches `filter`, which is
  * used to skip files.
  */
-export type RowCondition = { readonly sql: string; readonly filter: Predicate };
+export type RowCondition = {
+  readonly sql: string;
+  readonly filter: Predicate;
+  /** Set if the rows that match depend on the time zone. Default: UTC. */
+  readonly timeZone?: string | undefined;
+};
 
 const example = `such as "dia = '2026-12-28'"`;
 const ownColumnsOnly = "a condition can read only the table's own columns, not files or tables";
@@ -57,6 +63,7 @@ export const parseCondition = async (
   session: DuckSession,
   plan: ScanPlan,
   where: string,
+  zone?: string,
 ): Promise<RowCondition> => {
   // Parse the text both with and without parentheses, to prove that it is a single expression. `a) OR (b` fails without
   // them, and `a LIMIT 1` fails with them.
@@ -83,5 +90,7 @@ export const parseCondition = async (
   if (described.length !== 1 || described[0]?.['column_type'] !== 'BOOLEAN')
     throw invalid(`expected a condition that is true or false, ${example}`);
 
-  return { sql, filter: toPredicate(findFilters(tree).get(own.node) ?? [], plan.schema) };
+  const usesZone = await queryUsesZone(session.connection, `FROM ${noRows} WHERE ${sql}`);
+  const timeZone = usesZone === false ? undefined : zone;
+  return { sql, timeZone, filter: toPredicate(findFilters(tree).get(own.node) ?? [], plan.schema, timeZone) };
 };

@@ -1,5 +1,5 @@
-/** Finds the comments of a SQL file that look like headers. A misspelt `-- zone:` would otherwise give days in UTC. */
-import type { Mistakes } from './errors.ts';
+/** Finds the comments of a SQL file that look like headers. A misspelt `-- zone:` would otherwise give other days. */
+import { LineError } from './errors.ts';
 import {
   alertHeaderNames,
   headerNames,
@@ -39,21 +39,9 @@ const wordMistake = (word: string, kind: SqlFileKind): string | undefined => {
   return `unknown header \`-- ${word}:\`; expected ${[...own, ...others].join(', ')}. ${advice}`;
 };
 
-/** Checks a line of the query, or of the named `section`. */
-export const checkComment = (
-  line: Line,
-  section: string | undefined,
-  kind: SqlFileKind,
-  mistakes: Mistakes,
-): void => {
+/** Checks a line of the query, or of the named `section`. @throws LineError */
+export const checkComment = (line: Line, section: string | undefined, kind: SqlFileKind): void => {
   const { name } = headerIn(line);
-  if (name === 'alert') {
-    mistakes.warn(
-      line.number,
-      '`-- alert:` is only a comment here; put it after the query, and follow it with a SELECT of its own',
-    );
-    return;
-  }
   if (section === 'alert' && has(alertHeaderNames, name)) {
     return;
   }
@@ -61,15 +49,14 @@ export const checkComment = (
   const word = /^--\s*(\p{L}[\p{L}_-]*)\s*:(?!\/\/)/u.exec(line.text)?.[1];
   const mistake = word && wordMistake(word, kind);
   if (mistake) {
-    mistakes.reject(line.number, mistake);
-    return;
+    throw new LineError(mistake, line.number);
   }
 
   const meant = meantHeader(line.text);
   if (meant) {
-    mistakes.warn(
+    throw new LineError(
+      `did you mean \`${meant}\`, at the top of the file? If this is a comment, reword it`,
       line.number,
-      `this line is only a comment; did you mean \`${meant}\`, at the top of the file?`,
     );
   }
 };

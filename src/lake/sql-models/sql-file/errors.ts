@@ -12,13 +12,6 @@ export class LineError extends ExpectedError {
   }
 }
 
-/** Receives the mistakes in a SQL file. */
-export type Mistakes = {
-  readonly warn: (line: number, text: string) => void;
-  /** Throws for a transform. For a domain it only warns, because domains with such lines have always been built. */
-  readonly reject: (line: number, text: string) => void;
-};
-
 /** DuckDB's pointer into the SQL: the line's number and text, and a caret under the mistake. */
 const pointer = /\s*\nLINE (\d+):.*\n *\^/;
 

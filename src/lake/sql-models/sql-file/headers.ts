@@ -21,7 +21,7 @@ type Rule = {
   /** What follows "expected `-- name:`" in the message about an invalid value. */
   readonly expected?: string;
   /** The one kind of file in which the header has an effect. */
-  readonly only?: SqlFileKind;
+  readonly only?: 'domain';
   /** The value that says what a file of the other kind does anyway. */
   readonly neutral?: string;
   /** What other tools, or speakers of Portuguese, call the header. */
@@ -52,12 +52,10 @@ const rules = {
     expected: 'one column of the result',
     synonyms: ['partitionby', 'partitionedby', 'partição', 'particao'],
   },
-  every: { accepts: oneOf(periods), expected: 'hour or day', only: 'transform' },
+  every: { accepts: oneOf(periods), expected: 'hour or day' },
   feedback: {
     accepts: oneOf(['none', 'changes']),
     expected: 'changes or none',
-    only: 'domain',
-    neutral: 'none',
   },
   unwrap: { accepts: oneOf(['true', 'false']), expected: 'true or false', only: 'domain', neutral: 'false' },
   refresh: { accepts: oneOf(refreshModes), expected: 'incremental or full', only: 'domain', neutral: 'full' },

@@ -1,21 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import type { SqlFileKind } from './headers.ts';
 import { parseSqlFile } from './parse.ts';
-
-const warningsOf = (text: string, kind: SqlFileKind): string[] =>
-  parseSqlFile(text, kind).warnings.map((warning) => `${warning.line}: ${warning.text}`);
 
 describe.each(['transform', 'domain'] as const)('a %s', (kind) => {
   it('declassifies single columns, each with a reason', () => {
     const text = [
       '-- declassify Idade: whole years',
       '-- declassify "faixa etária": five bands',
-      '-- declassify nome:',
-      '-- declassify cep, uf: regions',
       'SELECT 1',
-      '-- test: t',
-      '-- declassify cpf: too late',
-      'FROM result',
     ].join('\n');
 
     const { declassify, declassifiedColumns } = parseSqlFile(text, kind).settings;
@@ -24,7 +15,6 @@ describe.each(['transform', 'domain'] as const)('a %s', (kind) => {
       undefined,
       { idade: 'whole years', 'faixa etária': 'five bands' },
     ]);
-    expect(warningsOf(text, kind).map((warning) => Number.parseInt(warning, 10))).toEqual([3, 4, 7]);
   });
 
   it('has a partition, a zone, tests and alerts', () => {
@@ -45,7 +35,6 @@ describe.each(['transform', 'domain'] as const)('a %s', (kind) => {
       partition: 'dia',
       tests: [{ name: 'has ids', line: 5 }],
       alerts: [{ name: 'too many', severity: 'critical', label: ['dia'] }],
-      warnings: [],
     });
   });
 
@@ -56,8 +45,18 @@ describe.each(['transform', 'domain'] as const)('a %s', (kind) => {
     ['-- partition by: dia\nSELECT 1', '`-- partition: dia`'],
     ['SELECT 1\n-- test: t\n  -- readers: admin\nFROM result', '`-- readers: admin`, at the top'],
     ['SELECT 1\n-- alert: late [critical]\nSELECT 1 FROM result', 'end the line with (critical)'],
-  ])('warns of the comment in %j', (text, correction) => {
-    expect(warningsOf(text, kind)).toEqual([expect.stringContaining(correction)]);
+    ['-- reader: admin\nSELECT 1', 'Did you mean `-- readers:`?'],
+    ['-- readers: nobody knows\nSELECT 1', 'expected `-- readers:`'],
+    ['-- zone: the south\nSELECT 1', 'expected `-- zone:` a time zone'],
+    ['-- partition: by day, then topic\nSELECT 1', 'expected `-- partition:` one column'],
+    ['-- unwrap: yes\nSELECT 1', '`-- unwrap:'],
+    ['-- readers: admin\n-- readers: lake\nSELECT 1', '`-- readers:` is already on line 1'],
+    ['-- declassify nome:\nSELECT 1', 'one `-- declassify COLUMN: REASON` for each column'],
+    ['-- declassify cep, uf: regions\nSELECT 1', 'one `-- declassify COLUMN: REASON` for each column'],
+    ['SELECT 1\n-- test: t\n-- declassify cpf: too late\nFROM result', 'to the top of the file'],
+    ['SELECT 1\n-- alert: slow', 'expected a SELECT'],
+  ])('refuses %j', (text, correction) => {
+    expect(() => parseSqlFile(text, kind)).toThrow(correction);
   });
 
   it.each([
@@ -67,58 +66,14 @@ describe.each(['transform', 'domain'] as const)('a %s', (kind) => {
     '  -- total: in cents',
     '-- https://wiki.example',
   ])('leaves the prose %j alone', (comment) => {
-    expect(warningsOf(`${comment}\nSELECT 1`, kind)).toEqual([]);
+    expect(parseSqlFile(`${comment}\nSELECT 1`, kind).lines).toEqual({});
   });
 });
 
-describe('a domain', () => {
-  it.each([
-    ['-- unwrap: yes', 'expected `-- unwrap:` true or false'],
-    ['-- refresh: ful', 'expected `-- refresh:` incremental or full'],
-    ['-- reader: admin', 'Did you mean `-- readers:`?'],
-    ['-- zone: the south', 'expected `-- zone:` a time zone'],
-    ['-- partition: by day, then topic', 'expected `-- partition:` one column'],
-    ['-- every: day', 'applies only to transforms'],
-  ])('takes %j as a comment, which a transform refuses or applies', (header, warning) => {
-    const { warnings, lines } = parseSqlFile(`${header}\nSELECT 1`, 'domain');
+it('refuses a list of 200,000 values before any engine sees it', () => {
+  const values = Array.from({ length: 200_000 }, (_, at) => at);
 
-    expect(warnings).toEqual([{ line: 1, text: expect.stringContaining(warning) }]);
-    expect(lines).toEqual({});
-  });
-
-  it('takes the last of two headers, and none after a test', () => {
-    const text = '-- readers: admin\n-- readers: lake\nSELECT 1\n-- test: t\n-- readers: CRD01\nFROM result';
-
-    expect(parseSqlFile(text, 'domain').settings.readers).toBe('lake');
-    expect(warningsOf(text, 'domain')).toEqual([
-      '5: move `-- readers:` to the top of the file',
-      '2: `-- readers:` is already on line 1; remove one',
-    ]);
-  });
-
-  it.each([
-    '-- alert: slow\n-- key: n\nSELECT n FROM events',
-    'SELECT n\n-- alert: slow\nFROM events',
-    'FROM events\n-- alert: slow\nSELECT n',
-    'SELECT n IS DISTINCT FROM 1\n-- alert: slow\nFROM events',
-    'WITH e AS (SELECT n FROM events)\n-- alert: slow\nSELECT n FROM e',
-    'SELECT n FROM events UNION ALL\n-- alert: slow\nSELECT n FROM events',
-    'SELECT n FROM events WHERE n IN (\n-- alert: slow\nSELECT 1 FROM events)',
-    'SELECT n FROM events /*\n-- alert: slow\nSELECT 1 FROM result */',
-    'SELECT n FROM events\n-- test: t\n-- alert: slow\nSELECT n FROM result',
-    'SELECT n FROM events\n-- alert: slow',
-  ])('keeps an alert without its own SELECT as a comment: %j', (text) => {
-    const { alerts, query, tests } = parseSqlFile(text, 'domain');
-
-    expect(alerts).toEqual([]);
-    expect([query, ...tests].map(({ sql }) => sql).join()).toContain('-- alert: slow');
-    expect(warningsOf(text, 'domain')).toEqual([expect.stringContaining('`-- alert:` is only a comment')]);
-  });
-
-  it.each(['readers: nobody knows', 'readers:', 'feedback: yes', 'dialect: spark'])(
-    'refuses `-- %s`',
-    (header) => {
-      expect(() => parseSqlFile(`-- ${header}\nSELECT 1`, 'domain')).toThrow('expected');
-    },
+  expect(() => parseSqlFile(`SELECT 1 IN (${values})`, 'transform')).toThrow(
+    'load a long list of values as a table',
   );
 });

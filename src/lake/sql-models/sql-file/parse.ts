@@ -3,7 +3,7 @@ import type { Readers } from '../../iceberg/governance.ts';
 import { type Dialect, dialects } from '../../model-registry/model.ts';
 import { checkComment } from './comments.ts';
 import { readDeclassifiedColumns } from './declassified-columns.ts';
-import { LineError, type Mistakes } from './errors.ts';
+import { LineError } from './errors.ts';
 import {
   type HeaderName,
   headerNames,
@@ -21,12 +21,10 @@ import {
   readQuery,
   readSection,
 } from './sections.ts';
-import { type Header, headerIn, type Line, linesOf, type Parts, splitLines } from './split.ts';
-import { startsNewQuery } from './statements.ts';
+import { type Header, linesOf, type Parts, splitLines } from './split.ts';
+import { sqlTokens } from './tokens.ts';
 
 export type Period = (typeof periods)[number];
-
-export type LineWarning = { readonly line: number; readonly text: string };
 
 export type SqlFile = {
   /** The headers that are fields of `SqlModel`. */
@@ -52,83 +50,41 @@ export type SqlFile = {
   readonly alerts: readonly AlertQuery[];
   /** The line of each header that is in force. */
   readonly lines: Readonly<Partial<Record<HeaderName, number>>>;
-  /** The lines that have no effect. */
-  readonly warnings: readonly LineWarning[];
 };
 
-const textOf = (lines: readonly Line[]): string => lines.map(({ text }) => text).join('\n');
-
-/** In a domain, `-- alert:` may be an old comment in the middle of a query, so it needs a query of its own. */
-const split = (text: string, kind: SqlFileKind): Parts => {
-  const lines = linesOf(text);
-  const hasOwnQuery = ({ line }: Header, before: readonly Line[]): boolean => {
-    const rest = lines.slice(line);
-    const end = rest.findIndex((each) => ['test', 'alert'].includes(headerIn(each).name));
-    return startsNewQuery(textOf(before), textOf(end === -1 ? rest : rest.slice(0, end)));
-  };
-
-  return splitLines(lines, {
-    headers: headerNames,
-    startsSection: (header, before) =>
-      header.name === 'test' ||
-      (header.name === 'alert' && (kind === 'transform' || hasOwnQuery(header, before))),
-  });
-};
-
-/** An invalid value of these headers is an error in every file. Ignoring it could expose rows, or lose messages. */
-const guardedHeaders: readonly HeaderName[] = ['dialect', 'readers', 'feedback'];
+/** Planning a query takes far more than linear time. A list of 200,000 values takes minutes. */
+const maxTokens = 100_000;
 
 const otherKindText = (name: HeaderName, value: string): string => {
-  const owners = headerRules[name].only === 'domain' ? "a consolidation's domains" : 'transforms';
   const remedy = name === 'refresh' ? 'use `-- partition: COLUMN` or `-- every: day`' : 'remove it';
-  return `\`-- ${name}: ${value}\` applies only to ${owners}; ${remedy}`;
+  return `\`-- ${name}: ${value}\` applies only to a consolidation's domains; ${remedy}`;
 };
 
-/** Whether a header has an effect. @throws LineError */
-const isValid = (
-  name: HeaderName,
-  { value, line }: Header,
-  kind: SqlFileKind,
-  mistakes: Mistakes,
-): boolean => {
+/** @throws LineError unless the header is valid in this kind of file */
+const checkHeader = (name: HeaderName, { value, line }: Header, kind: SqlFileKind): void => {
   const { accepts, expected, only = kind, neutral } = headerRules[name];
-  const invalid = `expected \`-- ${name}:\` ${expected}, found ${JSON.stringify(value)}`;
-
   if (value === '') {
-    mistakes.reject(line, `expected a value after \`-- ${name}:\``);
-  } else if (only !== kind && value !== neutral) {
-    mistakes.reject(line, otherKindText(name, value));
+    throw new LineError(`expected a value after \`-- ${name}:\``, line);
   }
-  if (only !== kind) {
-    return false;
+  if (only !== kind && value !== neutral) {
+    throw new LineError(otherKindText(name, value), line);
   }
-
-  const isAccepted = accepts?.(value) ?? true;
-  if (!isAccepted && guardedHeaders.includes(name)) {
-    throw new LineError(invalid, line);
+  if (accepts && !accepts(value)) {
+    throw new LineError(`expected \`-- ${name}:\` ${expected}, found ${JSON.stringify(value)}`, line);
   }
-  if (!isAccepted && value !== '') {
-    mistakes.reject(line, invalid);
-  }
-  return isAccepted && value !== '';
 };
 
-/** Returns the headers in force. Of two with one name, the last counts. */
-const readHeaders = ({ headers }: Parts, kind: SqlFileKind, mistakes: Mistakes): Map<HeaderName, Header> => {
+const readHeaders = ({ headers }: Parts, kind: SqlFileKind): Map<HeaderName, Header> => {
   const inForce = new Map<HeaderName, Header>();
 
   for (const name of headerNames) {
-    const named = headers.filter((header) => header.name === name);
-    const last = named.pop();
-    if (!last) {
-      continue;
+    const [header, repeated] = headers.filter((each) => each.name === name);
+    if (header && repeated) {
+      throw new LineError(`\`-- ${name}:\` is already on line ${header.line}; remove one`, repeated.line);
     }
-
-    for (const { line } of named) {
-      mistakes.reject(last.line, `\`-- ${name}:\` is already on line ${line}; remove one`);
-    }
-    if (isValid(name, last, kind, mistakes)) {
-      inForce.set(name, last);
+    if (header) {
+      checkHeader(name, header, kind);
+      inForce.set(name, header);
     }
   }
   return inForce;
@@ -136,21 +92,21 @@ const readHeaders = ({ headers }: Parts, kind: SqlFileKind, mistakes: Mistakes):
 
 /** @throws LineError */
 export const parseSqlFile = (text: string, kind: SqlFileKind): SqlFile => {
-  const warnings: LineWarning[] = [];
-  const warn: Mistakes['warn'] = (line, message) => void warnings.push({ line, text: message });
-  const fail: Mistakes['reject'] = (line, message) => {
-    throw new LineError(message, line);
-  };
-  const mistakes = { warn, reject: kind === 'domain' ? warn : fail };
+  if (text.length > maxTokens && sqlTokens(text).length > maxTokens) {
+    throw new LineError(
+      `it has more than ${maxTokens.toLocaleString('en-US')} words and symbols; load a long list of values as a table, and join it`,
+      1,
+    );
+  }
 
-  const parts = split(text, kind);
+  const parts = splitLines(linesOf(text));
   for (const { name, lines } of [{ name: undefined, lines: parts.query }, ...parts.sections]) {
     for (const line of lines) {
-      checkComment(line, name, kind, mistakes);
+      checkComment(line, name, kind);
     }
   }
 
-  const headers = readHeaders(parts, kind, mistakes);
+  const headers = readHeaders(parts, kind);
   const value = (name: HeaderName): string | undefined => headers.get(name)?.value;
   const sections = (name: string): Parts['sections'] => parts.sections.filter((each) => each.name === name);
   const key = value('key')?.split(',') ?? [];
@@ -162,7 +118,7 @@ export const parseSqlFile = (text: string, kind: SqlFileKind): SqlFile => {
       dialect: dialects.find((each) => each === value('dialect')?.toLowerCase()),
       readers: readers === undefined ? undefined : parseReaders(readers),
       declassify: value('declassify'),
-      declassifiedColumns: readDeclassifiedColumns(parts, mistakes),
+      declassifiedColumns: readDeclassifiedColumns(parts),
       zone: value('zone'),
       descriptions: { about: value('about') },
     },
@@ -171,10 +127,9 @@ export const parseSqlFile = (text: string, kind: SqlFileKind): SqlFile => {
     feedback: value('feedback') === 'changes',
     unwrap: value('unwrap') === 'true',
     refresh: refreshModes.find((each) => each === value('refresh')),
-    query: readQuery(parts.query, 1, mistakes),
-    tests: sections('test').map((section) => readSection(section, mistakes)),
-    alerts: readAlerts(sections('alert'), mistakes),
+    query: readQuery(parts.query, 1),
+    tests: sections('test').map(readSection),
+    alerts: readAlerts(sections('alert')),
     lines: Object.fromEntries([...headers].map(([name, { line }]) => [name, line])),
-    warnings,
   };
 };

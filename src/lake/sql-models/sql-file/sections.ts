@@ -1,5 +1,5 @@
 /** Reads the queries of a SQL file: the main one, its tests and its alerts. */
-import type { Mistakes } from './errors.ts';
+import { LineError } from './errors.ts';
 import { headerIn, type Line, type Section } from './split.ts';
 
 const severities = ['critical', 'warning', 'info'] as const;
@@ -19,44 +19,41 @@ export type AlertQuery = NamedQuery & {
   readonly show: readonly string[];
 };
 
-export const readQuery = (lines: readonly Line[], headerLine: number, mistakes: Mistakes): Query => {
+export const readQuery = (lines: readonly Line[], headerLine: number): Query => {
   const first = lines.find(({ text }) => !/^\s*(--|$)/.test(text));
   if (!first) {
-    mistakes.reject(headerLine, 'expected a SELECT');
+    throw new LineError('expected a SELECT', headerLine);
   }
 
   const texts = Array.from({ length: lines.at(-1)?.number ?? 0 }, () => '');
   for (const { number, text } of lines) {
     texts[number - 1] = text;
   }
-  return { sql: texts.join('\n'), line: first?.number ?? headerLine };
+  return { sql: texts.join('\n'), line: first.number };
 };
 
-export const readSection = ({ name, value, line, lines }: Section, mistakes: Mistakes): NamedQuery => {
+export const readSection = ({ name, value, line, lines }: Section): NamedQuery => {
   if (value === '') {
-    mistakes.reject(line, `expected a name after \`-- ${name}:\``);
+    throw new LineError(`expected a name after \`-- ${name}:\``, line);
   }
-  return { name: value, line, sql: readQuery(lines, line, mistakes).sql };
+  return { name: value, line, sql: readQuery(lines, line).sql };
 };
 
 /** Returns the columns that lines such as `-- label: uf, produto` list in a section. */
-const listedColumns = ({ lines }: Section, header: string, mistakes: Mistakes): string[] => {
+const listedColumns = ({ lines }: Section, header: string): string[] => {
   const headers = lines.map(headerIn).filter(({ name }) => name === header);
 
   return headers.flatMap(({ value, line }) => {
     const columns = value.split(/\s*,\s*/);
     if (columns.includes('')) {
-      mistakes.reject(line, `expected column names after \`-- ${header}:\``);
+      throw new LineError(`expected column names after \`-- ${header}:\``, line);
     }
-    return columns.filter((column) => column !== '');
+    return columns;
   });
 };
 
 /** Reads the severity from a title such as `aprovação abaixo de 40% (critical)`. */
-const readTitle = (
-  { name: title, line }: NamedQuery,
-  mistakes: Mistakes,
-): Pick<AlertQuery, 'name' | 'severity'> => {
+const readTitle = ({ name: title, line }: NamedQuery): Pick<AlertQuery, 'name' | 'severity'> => {
   const [, name, word] = /^(.+?)\s*\((\p{L}+)\)$/u.exec(title) ?? [];
   const severity = severities.find((each) => each === word?.toLowerCase());
   if (name && severity) {
@@ -68,33 +65,33 @@ const readTitle = (
     ?.slice(1)
     .join('');
   if (word) {
-    mistakes.reject(line, `unknown severity (${word}); end the line with (critical), (warning) or (info)`);
-  } else if (meant) {
-    mistakes.warn(
+    throw new LineError(
+      `unknown severity (${word}); end the line with (critical), (warning) or (info)`,
       line,
-      `this alert is only a warning; did you mean to end the line with (${meant.toLowerCase()})?`,
     );
+  }
+  if (meant) {
+    throw new LineError(`did you mean to end the line with (${meant.toLowerCase()})?`, line);
   }
   return { name: title, severity: 'warning' };
 };
 
-export const readAlerts = (sections: readonly Section[], mistakes: Mistakes): AlertQuery[] => {
+export const readAlerts = (sections: readonly Section[]): AlertQuery[] => {
   const alerts: AlertQuery[] = [];
 
   for (const section of sections) {
-    const query = readSection(section, mistakes);
+    const query = readSection(section);
     const alert = {
       ...query,
-      ...readTitle(query, mistakes),
-      label: listedColumns(section, 'label', mistakes),
-      show: listedColumns(section, 'show', mistakes),
+      ...readTitle(query),
+      label: listedColumns(section, 'label'),
+      show: listedColumns(section, 'show'),
     };
 
     if (alerts.some(({ name }) => name === alert.name)) {
-      mistakes.reject(alert.line, 'another alert of this file has the same name; rename one');
-    } else {
-      alerts.push(alert);
+      throw new LineError('another alert of this file has the same name; rename one', alert.line);
     }
+    alerts.push(alert);
   }
   return alerts;
 };

@@ -1,4 +1,5 @@
 /** Splits a `.sql` file into header lines, a query, and named queries after it. */
+import { headerNames, sectionNames } from './headers.ts';
 
 /** A line of a file. The first has the number 1. */
 export type Line = { readonly number: number; readonly text: string };
@@ -25,14 +26,8 @@ export const headerIn = ({ number, text }: Line): Header => {
 export const linesOf = (text: string): Line[] =>
   text.split('\n').map((line, index) => ({ number: index + 1, text: line }));
 
-type Grammar = {
-  readonly headers: readonly string[];
-  /** Whether a line starts a section. `before` is the query that it would end. */
-  readonly startsSection: (header: Header, before: readonly Line[]) => boolean;
-};
-
 /** Any comment that is neither a header nor the start of a section stays part of the SQL. */
-export const splitLines = (lines: readonly Line[], grammar: Grammar): Parts => {
+export const splitLines = (lines: readonly Line[]): Parts => {
   const headers: Header[] = [];
   const query: Line[] = [];
   const sections: (Header & { lines: Line[] })[] = [];
@@ -41,9 +36,9 @@ export const splitLines = (lines: readonly Line[], grammar: Grammar): Parts => {
     const header = headerIn(line);
     const current = sections.at(-1)?.lines ?? query;
 
-    if (grammar.startsSection(header, current)) {
+    if (sectionNames.some((name) => name === header.name)) {
       sections.push({ ...header, lines: [] });
-    } else if (current === query && grammar.headers.includes(header.name)) {
+    } else if (current === query && headerNames.some((name) => name === header.name)) {
       headers.push(header);
     } else {
       current.push(line);

@@ -13,8 +13,8 @@ import {
   workOnTasks,
 } from '../../../platform/jobs/run-tasks.ts';
 import type { LeasedRun } from '../../../platform/jobs/runs.ts';
-import { silverHash } from '../../definition/code-hash.ts';
 import type { Pipeline } from '../../definition/declaration.ts';
+import { silverHash } from '../../definition/fingerprints.ts';
 import { silverTable } from '../../schema/silver-tables.ts';
 import type { ReadDeps } from '../../table-files.ts';
 import type { PipelineDeps } from '../../types.ts';

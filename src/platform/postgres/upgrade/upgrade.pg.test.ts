@@ -180,7 +180,6 @@ describe('upgrading a 0.1.0 database', () => {
     expect(await rowsOf(pool, 'SELECT name, data FROM pgboss.job ORDER BY name')).toEqual([
       ['archive_dead', { input: { table: 'pedidos' } }],
       ['consolidate', { input: source }],
-      ['pipeline_gold', { input: { pipeline: 'taxas' } }],
     ]);
   });
 });

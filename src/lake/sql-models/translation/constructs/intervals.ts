@@ -1,3 +1,4 @@
+import { cast } from './casts.ts';
 import { type Call, type FunctionEntry, moments } from './construct.ts';
 import { epochMicros, partName } from './dates.ts';
 import { as, bind, guard, type Interval, isFloat, refuse, timestamptz, type Value } from './value.ts';
@@ -102,14 +103,29 @@ export const intervalFunctions: readonly FunctionEntry[] = [
     spellings: ['-'],
     takes: ['time', 'time'],
     print: (call, ...times) => {
+      const walls = times.map((time) => wallClock(call, time));
+      const micros = `(${walls.map(epochMicros).join(' - ')})`;
       const isZoned = call.zone !== 'UTC' && times.some(({ type }) => type === timestamptz);
-      if (isZoned) return refuse('subtracting timestamps in a time zone (date_diff has one)');
+      if (!isZoned) return intervalValue({ elapsedMicros: micros });
 
+      // DuckDB counts whole days on the wall clock and the rest as elapsed time, which differ only across a change of offset.
+      const [end = '', start = ''] = times.map((time) => cast(call, time, timestamptz));
+      const offsetAt = (sql: string): string =>
+        `date_diff('second', ${as(sql, 'TIMESTAMP')}, ${wallClock(call, { sql, type: timestamptz })})`;
+      const hasOneOffset = (to: string, from: string): string =>
+        [from, `date_add('day', -1, ${to})`, `date_add('day', 1, ${to})`]
+          .map((time) => `${offsetAt(time)} = ${offsetAt(to)}`)
+          .join(' AND ');
+
+      const isIrregular = bind([end, start], (to, from) => `NOT (${hasOneOffset(to, from)})`);
       return intervalValue({
-        elapsedMicros: `(${times.map((time) => epochMicros(wallClock(call, time))).join(' - ')})`,
+        elapsedMicros: `IF(${isIrregular}, ${guard('subtract times across a change of the clocks')}, ${micros})`,
       });
     },
-    examples: [['day(b - a)', twoTimes, -1]],
+    examples: [
+      ['day(b - a)', twoTimes, -1],
+      ['epoch(a - b)', "(TIMESTAMPTZ '2024-01-02 00:00:01Z', TIMESTAMPTZ '2024-01-01 00:00:00Z')", 86_401],
+    ],
   },
   {
     name: 'parts of intervals',

@@ -47,9 +47,9 @@ export const numberFunctions: readonly FunctionEntry[] = [
     name: 'division',
     spellings: ['/'],
     takes: ['number', 'number'],
-    print: (call, a, b) => `${operand(call, a)} / ${operand(call, b)}`,
+    print: (call, a, b) => `${operand(call, a)} / nullif(${operand(call, b)}, 0)`,
     examples: [
-      ['a / b', '(1, 8), (1, 0), (0, 0)', 0.125, 'Infinity', 'NaN'],
+      ['a / b', '(1, 8), (1, 0), (0, 0)', 0.125, null, null],
       ['sum(a) / sum(c)', balances, 1936577119.8058825],
     ],
   },
@@ -68,15 +68,11 @@ export const numberFunctions: readonly FunctionEntry[] = [
     name: 'remainder',
     spellings: ['%', 'mod'],
     takes: ['number', 'number'],
-    print: (call, a, b) => {
-      const divisor = cast(call, b, call.type);
-      // Wide decimals give a double too, but null for a divisor of zero.
-      const givesNan = isFloat(a.type) || isFloat(b.type);
-      return `${cast(call, a, call.type)} % ${givesNan ? divisor : `nullif(${divisor}, 0)`}`;
-    },
+    print: (call, a, b) => `${cast(call, a, call.type)} % nullif(${cast(call, b, call.type)}, 0)`,
     examples: [
       ['a % b', '(-7.5, 2), (1, 0)', '-1.5', null],
       ['a % b', '(1.15, 0::DECIMAL(38,1))', null],
+      ['a % b', '(1.5::DOUBLE, 0::DOUBLE)', null],
       ['sum(a) % sum(c)', balances, 41.100006103515625],
     ],
   },

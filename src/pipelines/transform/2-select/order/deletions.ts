@@ -1,7 +1,7 @@
 import { allRows, type DuckSession, quoteName } from '../../../../platform/duckdb/session.ts';
 import type { Db, Tx } from '../../../../platform/postgres/pool.ts';
-import { silverHash } from '../../../definition/code-hash.ts';
 import type { Pipeline } from '../../../definition/declaration.ts';
+import { silverHash } from '../../../definition/fingerprints.ts';
 
 /**
  * An index of the keys that each response deleted, by hash bucket of the key. It replaces the rows of

@@ -1,5 +1,5 @@
 import type { EditEffect } from '../../shared/edit-effect.ts';
-import type { Gold } from '../definition/declaration.ts';
+import type { Gold } from './declaration.ts';
 
 /** What an edit of each field of a gold table does. A new field does not compile until it has a row here. */
 export const goldEffects = {
@@ -14,5 +14,5 @@ export const goldEffects = {
   readers: 'metadata',
   personal: 'metadata',
   declassify: 'metadata',
-  dialect: 'later-runs',
+  dialect: 'rebuild',
 } satisfies Record<keyof Gold, EditEffect>;
