@@ -33,7 +33,7 @@ export {
 export { requireOneTable, splitMemberPath } from './staging/members.ts';
 export { isPartitionFolder, partitionsOf } from './staging/partitions.ts';
 export { noteJsonRecords, stageAsUtf8, stageForQuery } from './staging/query-files.ts';
-export { type StageRowsOptions, stageRows } from './staging/staged-rows.ts';
+export { linesPerFile, type StageRowsOptions, stageRows, stageTogether } from './staging/staged-rows.ts';
 export { commonType, isNarrowerType } from './staging/unify.ts';
 export {
   type Column,

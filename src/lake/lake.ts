@@ -114,7 +114,7 @@ export { cacheSettings, openSession } from './limits.ts';
 export { readWrittenRows } from './parquet/row-reader.ts';
 export { type RowValue, writeRows } from './parquet/row-writer.ts';
 export { stagedColumns, stageJson } from './parquet/stage-json.ts';
-export { streamDataFiles } from './parquet/stream-writer.ts';
+export { keepsRowOrder, streamDataFiles } from './parquet/stream-writer.ts';
 export {
   copyOptions,
   importDataFile,
@@ -229,7 +229,7 @@ export { autoCompactionProperty } from './maintenance/maintain.ts';
 export { countAll, countRows, queryInGroups } from './maintenance/matching-files.ts';
 export { removedRowsProperty, sampleRows, stageRemoval, type TextRow } from './maintenance/remove-rows.ts';
 export { inGroups } from './scan-groups.ts';
-export { isCopyOnWrite } from './upsert/replace-rows.ts';
+export { isCopyOnWrite, replaceRows } from './upsert/replace-rows.ts';
 export { findByKey, openUpsert, type Upsert } from './upsert/upsert.ts';
 
 // Use cases

@@ -12,6 +12,9 @@ export const hashLength = 64;
 /** The column values that all rows of a file share, such as a date from its name; see `replacing/file-values.ts`. */
 export type FileValues = Readonly<Record<string, string | null>>;
 
+/** The name of a data file that has only one loaded file's rows, or the range of those rows in a shared data file. */
+export type WrittenRows = string | { readonly name: string; readonly first: number; readonly rows: number };
+
 export type LoadedFile = {
   readonly seq: string;
   /** Null if release 0.7.0 or an earlier one loaded the file. */
@@ -26,8 +29,8 @@ export type LoadedFile = {
   readonly endsMidRow: boolean | null;
   /** The file's size. Null if not recorded. */
   readonly bytes: number | null;
-  /** The names of the data files that were written with its rows, and no others. Null if unknown. */
-  readonly dataFiles: readonly string[] | null;
+  /** Where its rows were written. Null if unknown. */
+  readonly dataFiles: readonly WrittenRows[] | null;
   readonly runId: string;
   /**
    * The time zone in which the source database evaluated the view or query. `none` if the source was an ordinary

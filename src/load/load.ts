@@ -18,17 +18,10 @@ import { rememberPrecedence } from './inputs/precedence.ts';
 import { findColumn } from './inputs/schema.ts';
 import { loadKind } from './journal.ts';
 import { memoryProperties, withMemory } from './memory.ts';
+import { countRows, readParts } from './parts.ts';
 import { addPersonal, noteLinkChanges, noteUndeclared, withPersonalColumns } from './personal.ts';
 import { openSteps } from './progress.ts';
-import {
-  countRows,
-  fetchFiles,
-  inspectFiles,
-  type Reading,
-  readParts,
-  type Selection,
-  selectFiles,
-} from './reading.ts';
+import { fetchFiles, inspectFiles, type Reading, type Selection, selectFiles } from './reading.ts';
 import { recordCopies } from './replacing/copies.ts';
 import { withoutDamaged } from './replacing/damaged.ts';
 import { BrokenDeliveryError, type HeldBack, heldBackText } from './replacing/held-back.ts';
@@ -137,7 +130,8 @@ export const previewLoad = (deps: LoadDeps, request: LoadRequest): Promise<LoadS
         parts.push(part);
         delivered.push(await describeDelivered(work, part, await countRows(session, part)));
         const first = `SELECT COLUMNS(*)::VARCHAR FROM ${part.rows} LIMIT ${previewRows - preview.length}`;
-        preview.push(...((await allRows(session.connection, first)) as typeof preview));
+        if (preview.length < previewRows)
+          preview.push(...((await allRows(session.connection, first)) as typeof preview));
         const present = schema.columns.filter(({ name }) => part.names.includes(name));
         if (parts.length === 1) await noteUndeclared(work, part.rows, present);
       }

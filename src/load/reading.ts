@@ -1,18 +1,16 @@
 import { type InspectOptions, requireOneTable, type StageRowsOptions } from '../files/files.ts';
 import { uuidNotices } from '../platform/columns/glue-notice.ts';
-import { allRows, type DuckSession } from '../platform/duckdb/session.ts';
 import { ExpectedError } from '../platform/errors.ts';
 import { FileError } from '../platform/io/file-error.ts';
-import { countLoadedLines, earlierVersions } from './changed-files/earlier-version.ts';
-import { asExtension, asNewVersion } from './changed-files/new-version.ts';
+import { sizeOf } from '../platform/io/source.ts';
 import { refuseSuccessors } from './changed-files/successors.ts';
-import { describeInput, hasLines, type Input, type SourceFile } from './inputs/input.ts';
+import { describeInput, type Input, type SourceFile } from './inputs/input.ts';
 import { learnFrom, withTypes } from './inputs/learn.ts';
 import { withPartitions } from './inputs/partitions.ts';
 import { selectKeyed, type UnchangedFiles } from './inputs/precedence.ts';
 import { planRenames, renameNotices, withRenames } from './inputs/renames.ts';
 import { type Repeated, splitRepeated } from './inputs/repeated.ts';
-import { planSchema, type Schema, zoneIn } from './inputs/schema.ts';
+import { planSchema, type Schema } from './inputs/schema.ts';
 import { eachSheet } from './inputs/sheets.ts';
 import { requireMode } from './memory.ts';
 import { followRecipe, namerOf, readableType } from './recipe/follow.ts';
@@ -33,9 +31,7 @@ import { exportNotices, fetchDynamoDbExport } from './sources/dynamodb-export.ts
 import { filesOf, hashOf, type ListedFile, recordedName, versionOf } from './sources/files.ts';
 import { modeOf } from './summary.ts';
 import type { Work } from './work.ts';
-import { withoutErased } from './writing/erased-rows.ts';
-import { openOverlapFilter } from './writing/overlap.ts';
-import { type Part, partOf } from './writing/relations.ts';
+import { minBatchFiles } from './writing/batches.ts';
 
 export type Selection = {
   readonly fresh: readonly SourceFile[];
@@ -183,7 +179,7 @@ export const selectFiles = async (
   };
 };
 
-const readingOptions = (
+export const readingOptions = (
   { request, target, session, signal, step }: Work,
   recipe: Recipe,
   file: SourceFile,
@@ -223,10 +219,19 @@ export type Reading = {
   readonly oldRows: OldRows | undefined;
 };
 
-const inspectFile = async (work: Work, recipe: Recipe, file: SourceFile): Promise<Input> => {
+/** The rows of this many bytes of files stay in memory, so that those files are parsed only once. */
+const maxKeptBytes = 8 * 1024 * 1024;
+
+const inspectFile = async (
+  work: Work,
+  recipe: Recipe,
+  file: SourceFile,
+  keepsRows: boolean,
+): Promise<Input> => {
   if (file.damage) throw file.damage;
 
-  const input = await describeInput(work.session, file, readingOptions(work, recipe, file, 'inspecting'));
+  const options = { ...readingOptions(work, recipe, file, 'inspecting'), keepsRows };
+  const input = await describeInput(work.session, file, options);
   if (input.columns.length === input.file.origin.length)
     throw new FileError('header', file, 'the file is empty');
   return input;
@@ -239,8 +244,14 @@ export const inspectFiles = async (work: Work, selection: Selection): Promise<Re
   const contradictions = new Set<string>();
   const { replacement } = selection;
   let { recipe } = selection;
+  let bytes = 0;
   await withoutDamaged(request, selection, async (file) => {
-    const input = await inspectFile(work, recipe, file);
+    bytes += await sizeOf(file.path);
+    // A workbook is compressed, so its size says little about its rows.
+    const isText = 'format' in file && !file.format.hasSheets;
+    const keepsRows = isText && selection.fresh.length >= minBatchFiles && bytes <= maxKeptBytes;
+
+    const input = await inspectFile(work, recipe, file, keepsRows);
     if (replacement) requireValues(input.file, replacement.columns);
     inputs.push({ input, recipe });
     recipe = learnFrom(recipe, input, request.reader ?? {}, contradictions);
@@ -265,57 +276,4 @@ export const inspectFiles = async (work: Work, selection: Selection): Promise<Re
   const oldRows = replacement && (await findOldRows(work, replacement, recipe, schema.columns));
   notices.push(...(await readAgainNotices(work, selection, oldRows?.unrelatedDeletions)));
   return { schema, inputs, oldRows, recipe: withTypes(recipe, schema) };
-};
-
-/**
- * Returns the time zone of a column's local times. It has a default if the column's type was stated
- * explicitly.
- * @throws ExpectedError if the zone is unknown
- */
-export const zoneOf = ({ request }: Work, { recipe, schema }: Reading, name: string): string =>
-  zoneIn(
-    schema.stated.has(name)
-      ? { ...recipe, timeZone: recipe.timeZone ?? request.defaultZone ?? 'UTC' }
-      : recipe,
-    request.reader ?? {},
-    name,
-  );
-
-/**
- * Opens each input file in turn as SQL relations of its valid and rejected rows, converted to the table's columns.
- * @throws FileError
- */
-export async function* readParts(work: Work, reading: Reading): AsyncGenerator<Part> {
-  const withoutOverlap = openOverlapFilter(work, reading.oldRows?.condition.sql);
-  const upserted: Part[] = [];
-  const earlierOf = earlierVersions(work);
-
-  for (const { input, recipe } of reading.inputs) {
-    const earlier = earlierOf(input.file);
-    const afterLine =
-      earlier && hasLines(input) ? await countLoadedLines(work, input.file, earlier) : undefined;
-    const part = await partOf(work, input, reading.schema, {
-      ...readingOptions(work, recipe, input.file, 'reading'),
-      zoneOf: (name) => zoneOf(work, reading, name),
-      afterLine,
-    });
-    const screened = await withoutErased(work, reading.schema, part, upserted);
-    if (work.request.key) upserted.push(screened);
-
-    if (!earlier) yield await withoutOverlap(screened);
-    else if (afterLine) yield asExtension(screened, earlier);
-    else yield await asNewVersion(work, reading.schema, screened, earlier);
-  }
-}
-
-/**
- * Counts the valid rows of one file. In a load without a key, this evaluates every value, so that a dry run
- * fails where the real load would.
- */
-export const countRows = async ({ connection }: DuckSession, { rows, keys }: Part): Promise<number> => {
-  const [found] = await allRows(
-    connection,
-    `SELECT count(*) AS "__rows", count(COLUMNS(*)) FROM ${keys ?? rows}`,
-  );
-  return Number(found?.['__rows']);
 };

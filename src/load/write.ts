@@ -1,9 +1,7 @@
-import { stat } from 'node:fs/promises';
 import {
   type Change,
   commit,
   currentSchema,
-  type DataFile,
   expiredRowNotices,
   heldCopyNotices,
   keyProperty,
@@ -11,18 +9,17 @@ import {
   markSuperseding,
   recipeProperty,
   replacesProperties,
-  streamDataFiles,
   type Table,
   TableConflictError,
 } from '../lake/lake.ts';
 import { ExpectedError } from '../platform/errors.ts';
+import { sizeOf } from '../platform/io/source.ts';
 import { markIncomplete } from '../platform/jobs/outcomes/outcome.ts';
 import type { LeasedRun } from '../platform/jobs/runs.ts';
 import { journalTableChange } from '../platform/journal/table-changes.ts';
 import { messageOf } from '../shared/errors.ts';
 import { sum } from '../shared/sum.ts';
 import { plainCount } from '../shared/wording/counted.ts';
-import { dataFileName } from './changed-files/new-version.ts';
 import { checkCompleteness } from './completeness/check.ts';
 import { guessedOrders } from './completeness/date-orders.ts';
 import { type Delivered, describeDelivered } from './completeness/deliveries.ts';
@@ -31,8 +28,9 @@ import { readAs } from './inputs/read-as.ts';
 import { zoneIn } from './inputs/schema.ts';
 import { type LoadedFile, recordFiles, recordInterval } from './journal.ts';
 import { memoryAfter, memoryProperties, memoryProperty } from './memory.ts';
+import { countRows, readParts } from './parts.ts';
 import { addPersonal, noteLinkChanges, noteMasked, withPersonalColumns } from './personal.ts';
-import { countRows, inspectFiles, type Reading, readParts, type Selection } from './reading.ts';
+import { inspectFiles, type Reading, type Selection } from './reading.ts';
 import { recipeProperties } from './recipe/recipe.ts';
 import { recordCopies } from './replacing/copies.ts';
 import { fileValues } from './replacing/file-values.ts';
@@ -45,6 +43,7 @@ import type { LoadSummary } from './summary.ts';
 import type { Work } from './work.ts';
 import { tableChanges } from './writing/changes.ts';
 import { keepComments } from './writing/comments.ts';
+import { openPartWriter, type WrittenPart } from './writing/data-files.ts';
 import { quarantineChange } from './writing/quarantine.ts';
 import { applyReaders, narrowReaders } from './writing/readers.ts';
 import type { Part } from './writing/relations.ts';
@@ -60,16 +59,18 @@ export const planOf = ({ request, target }: Work, basis: Table, { schema, recipe
   );
 };
 
-type Written = Delivered & { readonly data: readonly DataFile[] };
+type Written = Delivered & Omit<WrittenPart, 'rows'>;
 
 const writeFiles = async (work: Work, reading: Reading, table: Table): Promise<Written[]> => {
-  const { deps, request, session } = work;
+  const write = openPartWriter(work, table);
   const results: Written[] = [];
+
   for await (const part of readParts(work, reading)) {
-    if (!request.key) work.step(`writing ${part.input.file.name}`, 'statement');
-    const data = request.key ? [] : await streamDataFiles({ lake: deps.lake, session }, table, part.rows);
-    const rows = request.key ? await countRows(session, part) : sum(data.map(({ records }) => records));
-    results.push({ data, ...(await describeDelivered(work, part, rows)) });
+    // An upsert writes later, once it knows which file wins each key.
+    const { rows, ...written } = work.request.key
+      ? { rows: await countRows(work.session, part), data: [], places: [] }
+      : await write(part);
+    results.push({ ...written, ...(await describeDelivered(work, part, rows)) });
   }
   return results;
 };
@@ -117,8 +118,8 @@ const ownColumnIds = ({ metadata }: Table, { names, input }: Part): number[] => 
   return names.slice(0, names.length - input.file.origin.length).flatMap((name) => ids.get(name) ?? []);
 };
 
-const dataFilesOf = ({ part: { version }, data }: Written): string[] | null =>
-  version?.keptFiles === null ? null : [...(version?.keptFiles ?? []), ...data.map(dataFileName)];
+const dataFilesOf = ({ part: { version }, places }: Written): LoadedFile['dataFiles'] =>
+  version?.keptFiles === null ? null : [...(version?.keptFiles ?? []), ...places];
 
 const stage = async (
   work: Work,
@@ -189,7 +190,7 @@ const stage = async (
     contents: await Array.fromAsync(results, async (written) => ({
       columnIds: ownColumnIds(plan.table, written.part),
       endsMidRow: written.unendedRow !== undefined,
-      bytes: (await stat(written.part.input.file.path)).size,
+      bytes: await sizeOf(written.part.input.file.path),
       dataFiles: request.key ? null : dataFilesOf(written),
     })),
   };

@@ -1,4 +1,4 @@
-import { stat } from 'node:fs/promises';
+import { sizeOf } from '../../platform/io/source.ts';
 import { type Assumptions, openTable, type Table } from '../reading/table.ts';
 import { profileTable, type TypedOptions } from '../reading/typed-table.ts';
 import type { Column } from '../tables/columns.ts';
@@ -18,6 +18,8 @@ export type Inspected = {
    * inspecting them.
    */
   readonly staged?: StagedRows;
+  /** The file's rows, with `keepsRows`. */
+  readonly rows?: readonly Row[];
 };
 
 export type InspectOptions = TypedOptions & {
@@ -25,6 +27,8 @@ export type InspectOptions = TypedOptions & {
   readonly bulkBytes?: number;
   /** If set, the fast CSV path writes the rows to a staging file while it inspects them. */
   readonly stage?: StageOptions;
+  /** For a small file: keep its rows, so that `stageTogether` need not parse it again. */
+  readonly keepsRows?: boolean;
   /** Called with the number of rows that have been read. It starts again if the file is read a second time. */
   readonly onRows?: (rows: number) => void;
 };
@@ -37,7 +41,7 @@ const defaultBulkBytes = 4 * 1024 * 1024;
  * @throws FileError
  */
 export const openInput = async (input: DataFile, options: InspectOptions): Promise<Table> => {
-  const { size = 0 } = (await stat(input.path).catch(() => undefined)) ?? {};
+  const size = await sizeOf(input.path);
   const table = await openTable(input, { repeatMerged: 'labels', ...options });
   async function* reported<Item extends Row | PlainLines>(
     batches: AsyncIterable<readonly Item[]>,
@@ -61,9 +65,18 @@ export const openInput = async (input: DataFile, options: InspectOptions): Promi
 /** Decides an input's columns from all of its rows, before anything is written. @throws FileError */
 export const inspect = async (input: DataFile, options: InspectOptions): Promise<Inspected> => {
   await using table = await openInput(input, options);
+  const rows: Row[] = [];
+  async function* kept(): AsyncGenerator<readonly Row[]> {
+    for await (const batch of table.batches) {
+      for (const row of batch) rows.push(row);
+      yield batch;
+    }
+  }
+
+  const read = options.keepsRows ? { ...table, batches: kept() } : table;
   const found = table.scan
     ? await scanProfile(input.name, table, options)
-    : { columns: await profileTable(input.name, table, options) };
+    : { columns: await profileTable(input.name, read, options), ...(options.keepsRows && { rows }) };
   if (!found) return inspect(input, { ...options, bulkBytes: Infinity });
   return { ...found, assumptions: table.assumptions(), titles: table.layout?.titles };
 };

@@ -163,5 +163,8 @@ export const scanProfile = async (
     pattern = columns && profiler.assume(columns);
   }
   const columns = profiler.decide();
-  return columns && profiler.isSettled(columns) ? { columns, staged: staging?.stage.finish() } : undefined;
+  if (!columns || !profiler.isSettled(columns)) return undefined;
+
+  const staged = await staging?.stage.finish();
+  return { columns, staged: staged && { ...staged, assumptions: table.assumptions() } };
 };

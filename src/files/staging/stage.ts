@@ -33,7 +33,9 @@ export type StageOptions = {
 /** A writer of staging files for DuckDB. Disposing of it before `finish` removes its files. */
 export type Stage = AsyncDisposable & {
   readonly write: (batch: readonly (Row | PlainLines)[]) => Promise<void>;
-  readonly finish: () => StagedRows;
+  /** Goes on with another file, whose columns differ only in notation. `lineOffset` is added to its line numbers. */
+  readonly beginFile: (columns: readonly Column[], lineOffset: number) => void;
+  readonly finish: () => Promise<Omit<StagedRows, 'assumptions'>>;
 };
 
 type Syntax = {
@@ -41,6 +43,9 @@ type Syntax = {
   readonly lineEnding: string;
   readonly hasDecimalCommas?: boolean;
 };
+
+/** The characters that gather before each write, since a write costs more than converting a small file. */
+const flushLength = 64 * 1024;
 
 const ownSyntax: Syntax = { separator: ',', lineEnding: '\n' };
 
@@ -56,6 +61,7 @@ const openStagingFile = async (
   const path = join(folder, `${randomUUID()}.csv`);
   const file = await open(path, 'wx', 0o600);
   let pending: string[] = [];
+  let pendingLength = 0;
   // The buffer is reused for each batch, because a new one each time makes garbage collection expensive (see
   // `blocksOf`).
   let buffer = Buffer.alloc(0);
@@ -64,15 +70,19 @@ const openStagingFile = async (
   const add = (text: string): void => {
     longest = Math.max(longest, text.length);
     pending.push(text);
+    pendingLength += text.length;
   };
   return {
     addLines: add,
     addRow: (values: readonly (string | null)[]): void => add(values.map(field).join(separator) + lineEnding),
-    flush: async (): Promise<void> => {
-      const room = 3 * pending.reduce((sum, text) => sum + text.length, 0);
+    flush: async (minLength = 0): Promise<void> => {
+      if (pendingLength < minLength) return;
+
+      const room = 3 * pendingLength;
       if (room > buffer.length) buffer = Buffer.allocUnsafe(2 * room);
       const length = pending.reduce((at, text) => at + buffer.write(text, at), 0);
       pending = [];
+      pendingLength = 0;
       if (length > 0) await file.writeFile(buffer.subarray(0, length));
     },
     isEmpty: (): boolean => longest === 0,
@@ -114,7 +124,7 @@ const numbered = ({ line, count, text }: PlainLines, separator: string): string 
  * the fast path are copied as they are; other rows are converted.
  */
 export const openStage = async (
-  table: Table,
+  table: Pick<Table, 'scan' | 'layout'>,
   columns: readonly Column[],
   options: StageOptions,
 ): Promise<Stage> => {
@@ -137,10 +147,11 @@ export const openStage = async (
     await openStagingFile(folder, withLines ? [['line', 'BIGINT'], ...declared] : declared, syntax),
   );
   const bad = opened.use(await openStagingFile(folder, rejectColumns, ownSyntax));
-  const read = rowReader(columns);
+  let current = { read: rowReader(columns), lineOffset: 0 };
 
   const addRow = (row: Row): void => {
-    const { line, cells, values, problem } = read(row);
+    const { cells, values, problem } = current.read(row);
+    const line = current.lineOffset + row.line;
     if (problem) {
       onReject?.(line, problem);
       bad.addRow([String(line), problem.code, problem.message, JSON.stringify(cells.map(cellText))]);
@@ -157,14 +168,20 @@ export const openStage = async (
       for (const item of batch)
         if (isPlainLines(item)) good.addLines(withLines ? numbered(item, syntax.separator) : item.text);
         else addRow(item);
+      await good.flush(flushLength);
+      await bad.flush(flushLength);
+    },
+    beginFile: (own, lineOffset) => {
+      current = { read: rowReader(own), lineOffset };
+    },
+    finish: async () => {
       await good.flush();
       await bad.flush();
+      return {
+        relation: `(SELECT ${[...(withLines ? ['line'] : []), ...values].join(', ')} FROM ${good.relation()})`,
+        rejects: bad.isEmpty() ? undefined : bad.relation(),
+      };
     },
-    finish: () => ({
-      relation: `(SELECT ${[...(withLines ? ['line'] : []), ...values].join(', ')} FROM ${good.relation()})`,
-      rejects: bad.isEmpty() ? undefined : bad.relation(),
-      assumptions: table.assumptions(),
-    }),
     [Symbol.asyncDispose]: () => files.disposeAsync(),
   };
 };

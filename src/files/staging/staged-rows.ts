@@ -36,5 +36,35 @@ export const stageRows = async (
   const plain = columns.map((column) => ({ column }));
   const pattern = table.scan && plainLine(table, plain);
   for await (const batch of table.scan?.batches(() => pattern) ?? table.batches) await stage.write(batch);
-  return stage.finish();
+  return { ...(await stage.finish()), assumptions: table.assumptions() };
+};
+
+/** Files that are staged together are told apart by `line`, which is `fileNumber * linesPerFile` plus the file's line. */
+export const linesPerFile = 2 ** 32;
+
+export type FileToStage = {
+  readonly input: DataFile;
+  readonly fileNumber: number;
+  readonly columns: readonly Column[];
+  /** The rows that `inspect` kept. Without them, the file is read again. */
+  readonly rows: Inspected['rows'];
+  readonly options: () => InspectOptions;
+};
+
+/**
+ * Writes the rows of several small files to one staging file. Their columns must have the same types and time zones.
+ * @throws FileError
+ */
+export const stageTogether = async (
+  files: readonly FileToStage[],
+  folder: string,
+): Promise<Omit<StagedRows, 'assumptions'>> => {
+  await using stage = await openStage({}, files[0]?.columns ?? [], { folder, withLines: true });
+
+  for (const { input, fileNumber, columns, rows, options } of files) {
+    stage.beginFile(columns, fileNumber * linesPerFile);
+    await using table = rows ? undefined : await openInput(input, options());
+    for await (const batch of table?.batches ?? [rows ?? []]) await stage.write(batch);
+  }
+  return await stage.finish();
 };

@@ -97,14 +97,16 @@ const countTitles = (rows: readonly Row[]): number => {
  */
 const findKnown = (rows: readonly Row[], titles: readonly string[]): number => {
   const keys = new Set(titles.map(titleKey));
-  const scores = rows.slice(0, maxTitles).map((row) => {
+  let best = { at: -1, count: 0 };
+
+  for (const [at, row] of rows.slice(0, maxTitles).entries()) {
     const found = new Set(row.cells.filter((cell) => !isEmpty(cell)).map((cell) => titleKey(cellText(cell))));
     const count = [...found].filter((key) => keys.has(key)).length;
     const isWide = 2 * found.size > keys.size || count === keys.size;
-    return isWide && 2 * count > filledCount(row) ? count : 0;
-  });
-  const best = Math.max(0, ...scores);
-  return best === 0 ? -1 : scores.indexOf(best);
+    if (isWide && 2 * count > filledCount(row) && count > best.count) best = { at, count };
+    if (best.count === keys.size) break;
+  }
+  return best.at;
 };
 
 /** Whether a row with numbers, such as `Produto;30;60;90` or `UF;2026`, is a header, since the rows below are unlike it. */

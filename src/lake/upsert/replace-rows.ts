@@ -32,6 +32,8 @@ export type ReplaceRequest = {
   readonly rewrite?: readonly ScanFile[];
   /** Stream the rows to Parquet (`streamDataFiles`) instead of first holding them all in DuckDB. */
   readonly streaming?: boolean;
+  /** Rewrite no file by choice, so that the rows that stay keep their positions. */
+  readonly keepsPositions?: boolean;
 };
 
 /**
@@ -69,7 +71,8 @@ export const replaceRows = async (deps: RewriteDeps, request: ReplaceRequest): P
   );
   for (const hit of hits) if (required.has(hit.file.path)) required.set(hit.file.path, hit);
   const others = hits.filter(({ file }) => !required.has(file.path));
-  const rewritten = [...required.values(), ...(isCopyOnWrite(table) ? others : chooseRewrites(others))];
+  const chosen = request.keepsPositions ? [] : chooseRewrites(others);
+  const rewritten = [...required.values(), ...(isCopyOnWrite(table) ? others : chosen)];
   const replace = rewritten.map(({ file }) => file);
   const deletes: DataFile[] = [];
   for (const hit of hits.filter((each) => !rewritten.includes(each))) {

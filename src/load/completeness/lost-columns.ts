@@ -7,6 +7,7 @@ import { sumOf } from '../../shared/sum.ts';
 import type { Reading } from '../reading.ts';
 import { columnIn } from '../recipe/recipe.ts';
 import type { Work } from '../work.ts';
+import { numbered } from '../writing/batches.ts';
 import type { Part } from '../writing/relations.ts';
 import type { Delivered } from './deliveries.ts';
 
@@ -32,7 +33,7 @@ const addsKeys = async (work: Work, key: readonly string[], part: Part, others: 
   // The keys are compared as text, because the load may change their type.
   const asText = (rows: string | undefined): string =>
     `SELECT ${key.map((name) => `${quoteName(name)}::VARCHAR AS ${quoteName(name)}`).join(', ')} FROM ${rows}`;
-  const own = `(${[part, ...others].map(({ keys }) => asText(keys)).join(' EXCEPT ')})`;
+  const own = `(${[part, ...numbered(others)].map(({ keys }) => asText(keys)).join(' EXCEPT ')})`;
 
   const storedKey = target.columns.filter(({ name }) => key.includes(name));
   if (request.replace || storedKey.length < key.length) return hasRow(work, own);
@@ -56,16 +57,15 @@ const isLost = async (
   const stored = await countStored(work, column);
   if (stored === undefined) return false;
 
-  const name = quoteName(column);
-  for (const { part: other } of earlier) {
-    if (await hasRow(work, `(FROM ${other.rows} WHERE ${name} IS NULL)`)) return false;
-  }
-
   const filled = stored + sumOf(earlier, (each) => each.file.rows);
   const isSparse = 'format' in part.input.file && part.input.file.format.isSparse;
   if (isSparse ? !isFieldLost(filled, file.rows) : filled === 0) return false;
 
   const others = earlier.map((each) => each.part);
+  for (const { rows } of numbered(others)) {
+    if (await hasRow(work, `(FROM ${rows} WHERE ${quoteName(column)} IS NULL)`)) return false;
+  }
+
   return schema.key.length === 0 || addsKeys(work, schema.key, part, others);
 };
 

@@ -1,6 +1,5 @@
 /** One empty or damaged file among many does not keep the others from loading. */
-import { stat } from 'node:fs/promises';
-import { headOf } from '../../platform/io/source.ts';
+import { headOf, sizeOf } from '../../platform/io/source.ts';
 import type { SourceFile } from '../inputs/input.ts';
 import type { LoadRequest } from '../request.ts';
 import { isDamage } from '../sources/damage.ts';
@@ -11,7 +10,7 @@ import type { Replacement } from './select.ts';
 const maxBlankBytes = 8;
 
 export const isBlank = async (file: Pick<SourceFile, 'name' | 'path'>): Promise<boolean> =>
-  (await stat(file.path)).size <= maxBlankBytes && (await headOf(file)).toString().trim() === '';
+  (await sizeOf(file.path)) <= maxBlankBytes && (await headOf(file)).toString().trim() === '';
 
 /** Whether a load goes on without this file. A file that the user named alone fails the load, as any does under `--replace`. */
 export const isDispensable = ({ from, replace }: LoadRequest, { name }: Pick<SourceFile, 'name'>): boolean =>

@@ -15,7 +15,7 @@ import {
 } from '../../files/files.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import type { FileError } from '../../platform/io/file-error.ts';
-import { blocksOf } from '../../platform/io/source.ts';
+import { blocksOf, statOf } from '../../platform/io/source.ts';
 import { openStore } from '../../platform/store/open-store.ts';
 import type { S3Options } from '../../platform/store/s3.ts';
 import { codeOf, messageOf } from '../../shared/errors.ts';
@@ -118,7 +118,7 @@ const visibleKeys = (deps: SourceDeps, prefix: string, keys: readonly string[]):
 
 const filesAmong = async (paths: readonly string[]): Promise<string[]> => {
   const files: string[] = [];
-  for (const path of paths) if ((await stat(path)).isFile()) files.push(path);
+  for (const path of paths) if (((await statOf(path)) ?? (await stat(path))).isFile()) files.push(path);
   return files;
 };
 
@@ -150,7 +150,7 @@ const filesInFolder = async (deps: SourceDeps, folder: string): Promise<string[]
 };
 
 const localFiles = async (deps: SourceDeps, source: string): Promise<LocalFile[]> => {
-  const found = await stat(source).catch(() => undefined);
+  const found = await statOf(source);
   if (found && !found.isFile() && !found.isDirectory())
     return [await spool(deps, source, createReadStream(source))];
   if (!found?.isDirectory() && (found || !hasPattern(source))) return [{ name: source, path: source }];
@@ -278,6 +278,6 @@ export const hashOf = async (path: string, signal?: AbortSignal): Promise<string
 
 /** Returns a token (inode, size and modification time) that changes whenever the file does. */
 export const versionOf = async (path: string): Promise<string> => {
-  const found = await stat(path).catch(() => undefined);
+  const found = await statOf(path);
   return `${found?.ino} ${found?.size} ${found?.mtimeMs}`;
 };

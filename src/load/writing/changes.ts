@@ -1,16 +1,21 @@
 import {
   type Change,
   type DataFile,
+  fileColumn,
   planFiles,
   projectToTable,
   type RowCondition,
   removedRowsProperty,
+  replaceRows,
+  rowColumn,
   scanRanges,
   stageRemoval,
   streamDataFiles,
   type Table,
+  TableConflictError,
 } from '../../lake/lake.ts';
 import { sumOf } from '../../shared/sum.ts';
+import { isStoredSql, type StoredRows } from '../changed-files/stored-rows.ts';
 import type { UnchangedFiles } from '../inputs/precedence.ts';
 import type { Schema } from '../inputs/schema.ts';
 import type { Work } from '../work.ts';
@@ -64,13 +69,38 @@ const withoutReplaced = async (
   return { ...files, summary: { [removedRowsProperty]: String(rows) } };
 };
 
-const scanWithout = async ({ deps, session }: Work, table: Table, removed: readonly DataFile[]) => {
-  const paths = new Set(removed.map(({ path }) => path));
+/** Scans a table without the earlier rows of its corrected files. */
+const scanWithout = async ({ deps, session }: Work, table: Table, removed: readonly StoredRows[]) => {
   const plan = await planFiles(deps.lake, table);
-  return scanRanges(
-    { ...deps, session },
-    { ...plan, files: plan.files.filter(({ file }) => !paths.has(file.path)) },
-  );
+  const scanned = await scanRanges({ ...deps, session }, plan, { positions: removed.length > 0 });
+  if (removed.length === 0) return scanned;
+
+  const kept = `(SELECT * EXCLUDE (${fileColumn}, ${rowColumn}) FROM ${scanned.relation} WHERE NOT ${isStoredSql(plan, removed)})`;
+  return { ...scanned, relation: kept };
+};
+
+/** Stages the removal of corrected files' earlier rows. Those of other files keep their positions in a shared data file. */
+const withoutCorrected = async ({ deps, session }: Work, table: Table, removed: readonly StoredRows[]) => {
+  const whole = removed.filter(({ range }) => !range).map(({ file }) => file);
+  const ranges = removed.filter(({ range }) => range);
+  if (ranges.length === 0) return { replace: whole, with: [] };
+
+  const tools = { ...deps, session };
+  const all = await planFiles(deps.lake, table);
+  const paths = new Set(ranges.map(({ file }) => file.path));
+  const plan = { ...all, files: all.files.filter(({ file }) => paths.has(file.path)) };
+  if (plan.files.length < paths.size)
+    throw new TableConflictError(`${table.name} was rewritten during the load`);
+
+  using shared = await scanRanges(tools, plan, { positions: true });
+  const staged = await replaceRows(tools, {
+    table,
+    plan,
+    remove: `(FROM ${shared.relation} WHERE ${isStoredSql(plan, ranges)})`,
+    add: `(SELECT * EXCLUDE (${fileColumn}, ${rowColumn}) FROM ${shared.relation} WHERE false)`,
+    keepsPositions: true,
+  });
+  return { replace: [...whole, ...staged.replace], with: staged.with };
 };
 
 /**
@@ -87,7 +117,7 @@ export const tableChanges = async (
   const { table, changes: columns, retyped } = plan;
   const replace = request.replace === true;
   const corrected = parts.flatMap(({ version }) => version?.replaces ?? []);
-  const removed = corrected.flatMap(({ files }) => files.map(({ file }) => file));
+  const removed = corrected.flatMap(({ stored }) => stored);
   using existing = retyped.length > 0 && !replace ? await scanWithout(work, basis, removed) : undefined;
 
   let rewritten: string | undefined;
@@ -117,15 +147,14 @@ export const tableChanges = async (
   }
 
   if (corrected.length > 0) {
-    const kept = rewritten ? await streamDataFiles({ lake: deps.lake, session }, table, rewritten) : [];
+    const removal = rewritten
+      ? {
+          replace: 'all' as const,
+          with: await streamDataFiles({ lake: deps.lake, session }, table, rewritten),
+        }
+      : await withoutCorrected(work, table, removed);
     const summary = { [removedRowsProperty]: String(sumOf(corrected, ({ rows }) => rows)) };
-    const change: Change = {
-      table,
-      schema: columns,
-      replace: rewritten ? 'all' : removed,
-      with: [...kept, ...data],
-      summary,
-    };
+    const change: Change = { table, schema: columns, ...removal, with: [...removal.with, ...data], summary };
     return { changes: [change], written: data };
   }
 

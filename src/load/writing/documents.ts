@@ -55,23 +55,26 @@ const spellingOfTable = async (work: Work, name: string, shape: Shape): Promise<
 
 /**
  * If the key `name` is a CPF or CNPJ, returns `relation` with `column` converted to the table's format for
- * that key.
+ * that key. A table without such keys takes the format of the rows for which `isLeading` is true.
  */
 export const respelled = async (
   work: Work,
   relation: string,
-  column: string,
-  name: string,
+  { column, name, isLeading }: { column: string; name: string; isLeading: string },
 ): Promise<string> => {
   const kind = documentOfTitle(name);
   if (!kind) return relation;
   const shape = shapes[kind];
   const own = await spellingIn(work, `SELECT ${column} AS v FROM ${relation}`, shape);
   if (!own) return relation;
+
+  const firstSpelling = async (): Promise<Spelling> => {
+    const leading = `SELECT ${column} AS v FROM ${relation} WHERE ${isLeading}`;
+    const found = own === 'mixed' ? await spellingIn(work, leading, shape) : own;
+    return found === 'punctuated' ? found : 'plain';
+  };
   const spelling =
-    work.spellings.get(name) ??
-    (await spellingOfTable(work, name, shape)) ??
-    (own === 'mixed' ? 'plain' : own);
+    work.spellings.get(name) ?? (await spellingOfTable(work, name, shape)) ?? (await firstSpelling());
   work.spellings.set(name, spelling);
   if (spelling === 'mixed')
     work.notices.push(

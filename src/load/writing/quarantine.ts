@@ -85,6 +85,8 @@ export const lastReject = async ({ connection }: DuckSession, part: Part): Promi
   };
 };
 
+const filesPerStatement = 100;
+
 /**
  * Writes the files' rejected rows for the quarantine table, and returns the change to include in the load's
  * commit.
@@ -96,9 +98,15 @@ export const quarantineChange = async (
 ): Promise<Change> => {
   const table = await ensureTable(lake, quarantineOf(load.table), definition, () => false);
   const run = `${quoteText(load.runId)} AS run_id, ${quoteText(load.at.toISOString())}::TIMESTAMPTZ AS quarantined_at`;
+  const rowsOf = (part: Part): string =>
+    `SELECT ${run}, ${quoteText(part.input.file.name)} AS source, * FROM ${union(part)}`;
+
   const append = [];
-  for (const part of parts) {
-    const all = `(SELECT ${run}, ${quoteText(part.input.file.name)} AS source, * FROM ${union(part)})`;
+  for (let first = 0; first < parts.length; first += filesPerStatement) {
+    const all = `(${parts
+      .slice(first, first + filesPerStatement)
+      .map(rowsOf)
+      .join(' UNION ALL ')})`;
     const { rows } = await screenRows({ lake, session, screening }, quarantineOf(load.table), all);
     append.push(...(await writeDataFiles({ lake, session }, table, rows)));
   }

@@ -1,28 +1,40 @@
 import { randomUUID } from 'node:crypto';
-import { type Assumptions, type Column, type StageRowsOptions, stageRows } from '../../files/files.ts';
-import type { PrimitiveType, ScanPlan } from '../../lake/lake.ts';
+import {
+  type Assumptions,
+  type Column,
+  linesPerFile,
+  type StageRowsOptions,
+  stageRows,
+} from '../../files/files.ts';
+import type { PrimitiveType } from '../../lake/lake.ts';
 import { type DuckSession, quoteName, quoteText } from '../../platform/duckdb/session.ts';
+import type { StoredRows } from '../changed-files/stored-rows.ts';
 import { type Conversion, convertedValue, losesValue, needsZone } from '../inputs/conversions.ts';
 import type { Input } from '../inputs/input.ts';
 import { matchColumns, type Schema } from '../inputs/schema.ts';
-import type { LoadedFile } from '../journal.ts';
+import type { LoadedFile, WrittenRows } from '../journal.ts';
 import { readableType } from '../recipe/follow.ts';
 import type { Work } from '../work.ts';
+import type { Batch } from './batches.ts';
 import { respelled } from './documents.ts';
 import { checkKeys } from './keys.ts';
 
 /** A file's relation to the loaded file whose place it takes in the journal. */
 type Version = {
   readonly earlier: LoadedFile;
-  /** The names of the data files with the earlier rows that stay. Null if they are unknown. */
-  readonly keptFiles: readonly string[] | null;
+  /** The data files with the earlier rows that stay. Null if they are unknown. */
+  readonly keptFiles: readonly WrittenRows[] | null;
   /** For a correction: the earlier rows, which it removes. */
-  readonly replaces?: { readonly files: ScanPlan['files']; readonly rows: number };
+  readonly replaces?: { readonly stored: readonly StoredRows[]; readonly rows: number };
 };
 
 /** A file's rows as SQL relations. */
 export type Part = {
   readonly input: Input;
+  /** The file's position among the load's inputs. */
+  readonly fileNumber: number;
+  /** Set if the file was read together with others. Its own relations then scan them all. */
+  readonly batch?: Batch;
   readonly assumptions?: Assumptions;
   /** The table's columns that the file has. */
   readonly names: readonly string[];
@@ -50,13 +62,13 @@ export type Part = {
 };
 
 /** A column of a relation, with its type in the relation and its type in the table. */
-type Converted = Conversion & { readonly name: string; readonly isAdded: boolean };
+export type Converted = Conversion & { readonly name: string; readonly isAdded: boolean };
 
 /**
  * Splits a relation into the rows to load and the rejected rows: those with a value that does not fit its
  * column's type, or with an empty or repeated key.
  */
-const splitRows = async (
+export const splitRows = async (
   session: DuckSession,
   relation: string,
   columns: readonly Converted[],
@@ -99,7 +111,7 @@ const splitRows = async (
   if (!setAside) return { rows: all, rejects: [], keys };
   const repeated = problem(
     'duplicate-key',
-    `'line ' || last_line || ' has the same key and was loaded instead'`,
+    `'line ' || last_line % ${linesPerFile} || ' has the same key and was loaded instead'`,
   );
   const judged = `(SELECT r.* REPLACE (coalesce(problem, ${repeated}) AS problem) FROM ${checked} r JOIN ${setAside} USING (line))`;
   const rejects = quoteName(`rejects_${randomUUID()}`);
@@ -111,64 +123,16 @@ const splitRows = async (
   };
 };
 
-/** A relation with the file's own columns, named `c0`, `c1`…, and their types in that relation. */
-type Read = Pick<Part, 'assumptions' | 'rejects'> & {
-  readonly relation: string;
-  readonly types: readonly PrimitiveType[];
-  readonly readings?: readonly Column[];
+/** How a file's columns become the table's. */
+export type Mapping = {
+  /** The file's own columns, and then those that the load adds. */
+  readonly columns: readonly Converted[];
+  /** For a file without declared types: how its own columns are read. */
+  readonly readings: readonly Column[];
 };
 
-/** `afterLine` leaves out a text file's first lines. */
-type PartOptions = StageRowsOptions & { readonly afterLine?: number | undefined };
-
-const readColumns = async (
-  input: Input,
-  targets: readonly PrimitiveType[],
-  zones: readonly (string | undefined)[],
-  { afterLine, ...options }: PartOptions,
-): Promise<Read> => {
-  if ('typed' in input) {
-    const { relation, columns, asText, rejects = [] } = input.typed;
-    return { relation, types: columns.map(({ type }, at) => (asText[at] ? 'string' : type)), rejects };
-  }
-  const { file, text } = input;
-  const columns = text.columns.map((column, at) => ({
-    ...column,
-    type: readableType(targets[at] ?? 'string'),
-    timeZone: column.timeZone ?? zones[at],
-  }));
-  // Another file of the load may have given a column a type that only SQL can validate, which needs line
-  // numbers.
-  const needsLines = afterLine !== undefined || targets.some((type) => readableType(type) !== type);
-  const lacksLines = needsLines && !options.stage.withLines;
-  const { relation, rejects, assumptions } = await stageRows(
-    file,
-    columns,
-    lacksLines
-      ? { ...options, stage: { ...options.stage, withLines: true } }
-      : { ...options, inspected: text },
-  );
-  const wanted = (rows: string): string => (afterLine ? `(FROM ${rows} WHERE line > ${afterLine})` : rows);
-  return {
-    relation: wanted(relation),
-    types: columns.map(({ type }) => type),
-    readings: columns,
-    assumptions,
-    rejects: rejects ? [wanted(rejects)] : [],
-  };
-};
-
-/**
- * Converts a file to the table's columns. A file without declared types is staged in the session's folder.
- * `zoneOf` is called for each column whose local times become instants.
- * @throws FileError
- */
-export const partOf = async (
-  work: Work,
-  input: Input,
-  schema: Schema,
-  { zoneOf, ...options }: PartOptions & { readonly zoneOf: (name: string) => string },
-): Promise<Part> => {
+/** `zoneOf` is called for each column whose local times become instants. */
+export const mappingOf = (input: Input, schema: Schema, zoneOf: (name: string) => string): Mapping => {
   const targets = matchColumns(schema.columns, input).filter((column) => column !== undefined);
   const { origin } = input.file;
   const own = 'typed' in input ? input.typed.columns : input.text.columns;
@@ -176,33 +140,107 @@ export const partOf = async (
     const from = (own[at] ?? origin[at - own.length])?.type ?? to;
     return needsZone({ from, to }) ? zoneOf(name) : undefined;
   });
-  const read = await readColumns(
-    input,
-    targets.map(({ type }) => type),
-    zones,
-    options,
-  );
-  const types = [...read.types, ...origin.map(({ type }) => type)];
-  const added = origin.map(({ sql }, at) => `${sql} AS c${own.length + at}`);
-  let relation = added.length > 0 ? `(SELECT *, ${added.join(', ')} FROM ${read.relation})` : read.relation;
+
+  const readings = ('text' in input ? input.text.columns : []).map((column, at) => ({
+    ...column,
+    type: readableType(targets[at]?.type ?? 'string'),
+    timeZone: column.timeZone ?? zones[at],
+  }));
+  const ownTypes =
+    'typed' in input
+      ? input.typed.columns.map(({ type }, at) => (input.typed.asText[at] ? 'string' : type))
+      : readings.map(({ type }) => type);
+  const types = [...ownTypes, ...origin.map(({ type }) => type)];
+
   const columns = targets.map(({ name, type: to }, at): Converted => {
     const from = types[at] ?? to;
     return { name, from, to, zone: from === to ? undefined : zones[at], isAdded: at >= own.length };
   });
-  for (const [at, { name, from, to }] of columns.entries())
-    if (schema.key.includes(name) && from === 'string' && to === 'string')
-      relation = await respelled(work, relation, `c${at}`, name);
-  const { rows, rejects, keys } = await splitRows(work.session, relation, columns, schema.key);
+  return { columns, readings };
+};
 
-  const reading = read.readings?.at(-1);
-  const last = targets[own.length - 1];
-  const lastColumn = reading &&
-    last && { reading, type: last.type, isKey: schema.key.includes(last.name), readerRejects: read.rejects };
+/**
+ * Completes a relation of a file's own columns, `c0`, `c1`…, with the `added` values, and gives its keys the table's spelling.
+ * @param isLeading SQL for the rows whose spelling a table without keys takes
+ */
+export const completed = async (
+  work: Work,
+  { key }: Schema,
+  { columns }: Mapping,
+  { relation, added, isLeading = 'true' }: { relation: string; added: readonly string[]; isLeading?: string },
+): Promise<string> => {
+  const values = added.map((sql, at) => `${sql} AS c${columns.length - added.length + at}`);
+  let result = values.length > 0 ? `(SELECT *, ${values.join(', ')} FROM ${relation})` : relation;
+
+  for (const [at, { name, from, to }] of columns.entries())
+    if (key.includes(name) && from === 'string' && to === 'string')
+      result = await respelled(work, result, { column: `c${at}`, name, isLeading });
+  return result;
+};
+
+export const lastColumnOf = (
+  { key }: Schema,
+  { columns, readings }: Mapping,
+  readerRejects: readonly string[],
+): Part['lastColumn'] => {
+  const [reading, last] = [readings.at(-1), columns[readings.length - 1]];
+  return reading && last && { reading, type: last.to, isKey: key.includes(last.name), readerRejects };
+};
+
+/** A relation with the file's own columns, named `c0`, `c1`… */
+type Read = Pick<Part, 'assumptions' | 'rejects'> & { readonly relation: string };
+
+/** `afterLine` leaves out a text file's first lines. */
+type PartOptions = StageRowsOptions & { readonly afterLine?: number | undefined };
+
+const readColumns = async (
+  input: Input,
+  { columns, readings }: Mapping,
+  { afterLine, ...options }: PartOptions,
+): Promise<Read> => {
+  if ('typed' in input) {
+    const { relation, rejects = [] } = input.typed;
+    return { relation, rejects };
+  }
+  const { file, text } = input;
+  // Another file of the load may have given a column a type that only SQL can validate, which needs line
+  // numbers.
+  const needsLines = afterLine !== undefined || columns.some(({ to }) => readableType(to) !== to);
+  const lacksLines = needsLines && !options.stage.withLines;
+  const { relation, rejects, assumptions } = await stageRows(
+    file,
+    readings,
+    lacksLines
+      ? { ...options, stage: { ...options.stage, withLines: true } }
+      : { ...options, inspected: text },
+  );
+  const wanted = (rows: string): string => (afterLine ? `(FROM ${rows} WHERE line > ${afterLine})` : rows);
+  return { relation: wanted(relation), assumptions, rejects: rejects ? [wanted(rejects)] : [] };
+};
+
+/** An input file, with its position among the load's inputs. */
+export type MappedInput = Pick<Part, 'input' | 'fileNumber'> & { readonly mapping: Mapping };
+
+/**
+ * Converts a file to the table's columns. A file without declared types is staged in the session's folder.
+ * @throws FileError
+ */
+export const partOf = async (
+  work: Work,
+  schema: Schema,
+  { input, fileNumber, mapping }: MappedInput,
+  options: PartOptions,
+): Promise<Part> => {
+  const read = await readColumns(input, mapping, options);
+  const added = input.file.origin.map(({ sql }) => sql);
+  const relation = await completed(work, schema, mapping, { relation: read.relation, added });
+  const { rows, rejects, keys } = await splitRows(work.session, relation, mapping.columns, schema.key);
 
   return {
     input,
-    lastColumn,
-    names: targets.map(({ name }) => name),
+    fileNumber,
+    lastColumn: lastColumnOf(schema, mapping, read.rejects),
+    names: mapping.columns.map(({ name }) => name),
     assumptions: read.assumptions,
     rows,
     keys,

@@ -3,6 +3,7 @@ import { allRows, quoteName } from '../../platform/duckdb/session.ts';
 import { requirePrecedence, type UnchangedFiles } from '../inputs/precedence.ts';
 import type { Schema } from '../inputs/schema.ts';
 import type { Work } from '../work.ts';
+import { fileNumberColumn, type Numbered, numbered } from './batches.ts';
 import type { Part } from './relations.ts';
 
 export type KeyedLoad = {
@@ -21,18 +22,14 @@ const union = (relations: readonly string[]): string =>
   `(${relations.map((relation) => `FROM ${relation}`).join(' UNION ALL BY NAME ')})`;
 
 /**
- * Returns SQL that gives, for each key, each column's value from the last relation in `sources` that has both
+ * Returns SQL that gives, for each key, each column's value from the last file in `sources` that has both
  * the key and the column. Values are wrapped in lists because `arg_max` skips nulls.
  */
-const lastValues = (
-  sources: readonly Pick<Part, 'rows' | 'names'>[],
-  keyList: string,
-  columns: readonly string[],
-): string => {
-  const listed = sources.flatMap(({ rows, names }, at) => {
+const lastValues = (sources: readonly Numbered[], keyList: string, columns: readonly string[]): string => {
+  const listed = sources.flatMap(({ rows, names }) => {
     const own = columns.filter((name) => names.includes(name)).map(quoteName);
     const lists = own.map((name) => `[${name}] AS ${name}`).join(', ');
-    return lists ? [`(SELECT ${at} AS "__file", ${keyList}, ${lists} FROM ${rows})`] : [];
+    return lists ? [`(SELECT ${fileNumberColumn}, ${keyList}, ${lists} FROM ${rows})`] : [];
   });
   const values = columns.map(quoteName).map((name) => `arg_max(${name}, "__file")[1] AS ${name}`);
   return `(SELECT ${keyList}, ${values.join(', ')} FROM ${union(listed)} GROUP BY ${keyList})`;
@@ -55,14 +52,13 @@ export const winningKeys = async (
   const { connection } = work.session;
   const keyList = key.map(quoteName).join(', ');
   const names = parts.map(({ input }) => input.file.name);
-  const numbered = parts.map(
-    ({ keys, input }, at) =>
-      `(SELECT ${at} AS "__file", ${!unchanged?.names.has(input.file.name)} AS "__new", * FROM ${keys})`,
-  );
+  const old = parts.filter(({ input }) => unchanged?.names.has(input.file.name));
+  const isNew = `"__file" NOT IN (${[-1, ...old.map(({ fileNumber }) => fileNumber)]})`;
+  const all = numbered(parts).map(({ keys }) => `(SELECT *, ${isNew} AS "__new" FROM ${keys})`);
   await connection.run(
     `CREATE OR REPLACE TABLE latest_keys AS
      SELECT ${keyList}, max("__file") AS "__file", max("__file", 2) FILTER ("__new") AS "__newest"
-     FROM ${union(numbered)} GROUP BY ${keyList} ${unchanged?.appliesAll ? '' : 'HAVING bool_or("__new")'}`,
+     FROM ${union(all)} GROUP BY ${keyList} ${unchanged?.appliesAll ? '' : 'HAVING bool_or("__new")'}`,
   );
 
   const losses = await allRows(
@@ -99,26 +95,29 @@ export const upsertChange = async (
   step(`matching the keys of ${request.table}`);
   const keyList = key.map(quoteName).join(', ');
   const keys = await winningKeys(work, load, key);
-  const latest = parts.map(({ rows, input }, at) =>
-    at === parts.length - 1 && !load.unchanged?.names.has(input.file.name)
-      ? rows
-      : `(FROM ${rows} n SEMI JOIN (FROM ${keys} WHERE "__file" = ${at}) USING (${keyList}))`,
-  );
+  const sources = numbered(parts);
+  const latest = sources.map(({ rows, parts: [first, ...others] }) => {
+    const isLast = first === parts.at(-1) && others.length === 0;
+    const winsAll = isLast && !load.unchanged?.names.has(first?.input.file.name ?? '');
+    const winning = winsAll ? '' : `n SEMI JOIN ${keys} USING (${keyList}, ${fileNumberColumn})`;
+    return `(SELECT * EXCLUDE (${fileNumberColumn}) FROM ${rows} ${winning})`;
+  });
   const rows = await count(keys);
 
   const names = columns.map(({ name }) => name);
   // With `replace` the table's rows are discarded, so a missing column can take its value only from another
   // file.
-  const lacking = parts.map((part) =>
+  const lacking = sources.map((source) =>
     names.filter(
-      (name) => !part.names.includes(name) && (!replace || parts.some((other) => other.names.includes(name))),
+      (name) =>
+        !source.names.includes(name) && (!replace || sources.some((other) => other.names.includes(name))),
     ),
   );
   const kept = [...new Set(lacking.flat())];
-  const completed = async (stored: readonly Pick<Part, 'rows' | 'names'>[]): Promise<string> => {
+  const completed = async (stored: readonly Numbered[]): Promise<string> => {
     if (kept.length === 0) return union(latest);
     await session.connection.run(
-      `CREATE OR REPLACE TABLE kept_values AS FROM ${lastValues([...stored, ...parts], keyList, kept)}`,
+      `CREATE OR REPLACE TABLE kept_values AS FROM ${lastValues([...stored, ...sources], keyList, kept)}`,
     );
     return union(
       latest.map((relation, at) => {
@@ -136,7 +135,8 @@ export const upsertChange = async (
   }
   await using upsert = rewritten ? undefined : await openUpsert(deps, table, { key, keys, columns: kept });
   const matched = upsert?.matched ?? `(FROM ${rewritten} o SEMI JOIN ${keys} USING (${keyList}))`;
-  const add = await completed([{ rows: `(SELECT DISTINCT ON (${keyList}) * FROM ${matched})`, names }]);
+  const stored = `(SELECT DISTINCT ON (${keyList}) *, -1 AS ${fileNumberColumn} FROM ${matched})`;
+  const add = await completed([{ rows: stored, names }]);
   const updated = await count(`(SELECT DISTINCT ${keyList} FROM ${matched})`);
   const surplus = (await count(matched)) - updated;
   if (surplus > 0)

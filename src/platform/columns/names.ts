@@ -1,8 +1,4 @@
-/**
- * Converts a column title to snake case: `Nº do Contrato` becomes `no_do_contrato`, and `dataEmissão` becomes
- * `data_emissao`. The result may be empty.
- */
-export const snakeCase = (title: string): string =>
+const converted = (title: string): string =>
   title
     .normalize('NFKD')
     .replace(/\p{M}/gu, '')
@@ -13,6 +9,25 @@ export const snakeCase = (title: string): string =>
     .replace(/\br\$/g, ' ')
     .replace(/[^\p{L}\p{N}]+/gu, '_')
     .replace(/^_|_$/g, '');
+
+/** A folder's files repeat their titles, and each is converted dozens of times. */
+const recent = new Map<string, string>();
+const maxRecent = { titles: 5_000, length: 200 };
+
+/**
+ * Converts a column title to snake case: `Nº do Contrato` becomes `no_do_contrato`, and `dataEmissão` becomes
+ * `data_emissao`. The result may be empty.
+ */
+export const snakeCase = (title: string): string => {
+  const known = recent.get(title);
+  if (known !== undefined) return known;
+
+  if (recent.size === maxRecent.titles) recent.clear();
+  const name = converted(title);
+  // A slice of a text would keep the whole text in memory, so the key is a copy.
+  if (title.length <= maxRecent.length) recent.set(structuredClone(title), name);
+  return name;
+};
 
 /** Returns a comparison key for a title that ignores case, accents, spaces and punctuation. */
 export const titleKey = (title: string): string => snakeCase(title).replaceAll('_', '') || title;

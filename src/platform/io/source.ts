@@ -1,12 +1,13 @@
-import { createReadStream } from 'node:fs';
+import { createReadStream, readFileSync, type Stats, statSync } from 'node:fs';
 import { open } from 'node:fs/promises';
 import { codeOf, messageOf } from '../../shared/errors.ts';
+import { yieldAtTimes } from '../event-loop.ts';
 import { FileError } from './file-error.ts';
 
 /** A file on disk, or bytes that were uploaded or pasted. `name` appears in messages. It can be read many times. */
 export type Source = { readonly name: string } & ({ readonly path: string } | { readonly bytes: Uint8Array });
 
-const chunkBytes = 256 * 1024;
+export const chunkBytes = 256 * 1024;
 
 const reasons: Readonly<Record<string, string>> = {
   ENOENT: 'no such file',
@@ -18,16 +19,46 @@ const reasons: Readonly<Record<string, string>> = {
 export const unreadable = (name: string, error: unknown): FileError =>
   new FileError('unreadable', { name }, reasons[codeOf(error)] ?? messageOf(error));
 
+/**
+ * Describes a path, or returns undefined if it cannot be reached. The call is synchronous, because the thread pool would
+ * cost ten times as much for each of a folder's files.
+ */
+export const statOf = async (path: string): Promise<Stats | undefined> => {
+  await yieldAtTimes();
+  try {
+    return statSync(path);
+  } catch {
+    return undefined;
+  }
+};
+
+/** A file's size, or 0 if it cannot be reached, which reading it then explains. */
+export const sizeOf = async (path: string): Promise<number> => (await statOf(path))?.size ?? 0;
+
+/** The content of a source that is in memory, or that is a file of one chunk. @throws FileError */
+const contentOf = async (source: Source): Promise<Uint8Array | undefined> => {
+  if ('bytes' in source) return source.bytes;
+
+  const found = await statOf(source.path);
+  try {
+    return found?.isFile() && found.size <= chunkBytes ? readFileSync(source.path) : undefined;
+  } catch (error) {
+    throw unreadable(source.name, error);
+  }
+};
+
+function* piecesOf({ buffer, byteOffset, length }: Uint8Array): Generator<Buffer> {
+  for (let at = 0; at < length; at += chunkBytes)
+    yield Buffer.from(buffer, byteOffset + at, Math.min(chunkBytes, length - at));
+}
+
 /** The bytes of a source, in chunks. @throws FileError */
 export async function* chunksOf(source: Source): AsyncGenerator<Buffer> {
-  if ('bytes' in source) {
-    const { buffer, byteOffset, length } = source.bytes;
-    for (let at = 0; at < length; at += chunkBytes)
-      yield Buffer.from(buffer, byteOffset + at, Math.min(chunkBytes, length - at));
-    return;
-  }
+  const content = await contentOf(source);
+  if (content) return yield* piecesOf(content);
+
   try {
-    yield* createReadStream(source.path, { highWaterMark: chunkBytes });
+    if ('path' in source) yield* createReadStream(source.path, { highWaterMark: chunkBytes });
   } catch (error) {
     throw unreadable(source.name, error);
   }
@@ -45,7 +76,10 @@ export const headOf = async (source: Source): Promise<Buffer> => {
  * @throws FileError
  */
 export async function* blocksOf(source: Source, signal?: AbortSignal): AsyncGenerator<Buffer> {
-  if ('bytes' in source) return yield* chunksOf(source);
+  signal?.throwIfAborted();
+  const content = await contentOf(source);
+  if (content || !('path' in source)) return yield* piecesOf(content ?? new Uint8Array());
+
   const fail = (error: unknown): never => {
     throw unreadable(source.name, error);
   };
