@@ -1,11 +1,12 @@
 import { openDecoder } from '../../platform/io/encoding.ts';
 import { FileError } from '../../platform/io/file-error.ts';
-import { blocksOf, headOf, type Source, tailOf } from '../../platform/io/source.ts';
+import { blocksOf, chunkBytes, headOf, type Source, sizeOf, tailOf } from '../../platform/io/source.ts';
 import { detectDialect, hasOnlyDecimalCommas, separatorLine } from '../tables/csv-dialect.ts';
 import { openCsvSplitter } from '../tables/csv-records.ts';
 import { layoutAdvice } from '../tables/fixed-layout.ts';
+import { openMatchingAhead } from '../tables/matching-ahead.ts';
 import type { RecordOptions, Records } from '../tables/records.ts';
-import { mode } from '../tables/rows.ts';
+import { mode, type PlainLines, type Row } from '../tables/rows.ts';
 import type { FileFormat } from './format.ts';
 
 /** @throws FileError if the text has too many control characters */
@@ -61,6 +62,9 @@ const opensWithRecord = (text: string, isFixed: boolean): boolean => {
   return /^\d{5}/.test(first) || (isFixed && /\d/.test(first.replace(/\b(19|20)\d\d\b/g, '')));
 };
 
+/** Threads take about as long to start as this much takes to scan. */
+const defaultThreadBytes = 32 * 1024 * 1024;
+
 const openCsv = async (source: Source, options: RecordOptions): Promise<Records> => {
   const sample = await sampleOf(source, options);
   refuseBinary(source, sample);
@@ -78,17 +82,42 @@ const openCsv = async (source: Source, options: RecordOptions): Promise<Records>
   const skipsFirst = separatorLine.test(sample);
   let decoder = openDecoder(source.name, options);
 
+  /** `split` gets a whole chunk's position in the file. */
   async function* read<Item extends { readonly line: number }>(
-    split: (text: string, isLast: boolean) => Item[],
+    split: (text: string, isLast: boolean, offset?: number) => Item[] | Promise<Item[]>,
   ): AsyncGenerator<Item[]> {
     const own = openDecoder(source.name, options);
     const kept = (items: Item[]): Item[] => (skipsFirst && items[0]?.line === 1 ? items.slice(1) : items);
+    let offset = 0;
     for await (const chunk of blocksOf(source)) {
       decoder = own;
-      yield kept(split(own.write(chunk), false));
+      yield kept(await split(own.write(chunk), false, chunk.length === chunkBytes ? offset : undefined));
+      offset += chunk.length;
     }
     decoder = own;
-    yield kept(split(own.end(), true));
+    yield kept(await split(own.end(), true));
+  }
+
+  async function* scanned(
+    pattern: () => string | undefined,
+    fromLine: number,
+  ): AsyncGenerator<(Row | PlainLines)[]> {
+    const size = 'path' in source ? await sizeOf(source.path) : 0;
+    const isLarge = 'path' in source && size >= (options.threadBytes ?? defaultThreadBytes);
+    await using ahead = isLarge ? await openMatchingAhead(source.path, size) : undefined;
+    const { scan } = openCsvSplitter(source.name, dialect);
+    let compiled: { source: string; line: RegExp } | undefined;
+
+    yield* read(async (text, isLast, offset) => {
+      const wanted = pattern();
+      if (wanted === undefined) return scan(text, isLast);
+      if (wanted !== compiled?.source) compiled = { source: wanted, line: new RegExp(wanted, 'y') };
+
+      const { line } = compiled;
+      const reading = { pattern: wanted, encoding: decoder.encoding };
+      const matched = offset === undefined ? undefined : await ahead?.at(offset, reading);
+      return scan(text, isLast, { pattern: line, fromLine, matched });
+    });
   }
 
   const { write, end } = openCsvSplitter(source.name, dialect);
@@ -104,16 +133,7 @@ const openCsv = async (source: Source, options: RecordOptions): Promise<Records>
         const rows = openCsvSplitter(source.name, dialect).end(tail.slice(tail.indexOf('\n') + 1));
         return rows.map((row) => ({ ...row, line: Infinity }));
       },
-      batches: (pattern, fromLine) => {
-        const { scan } = openCsvSplitter(source.name, dialect);
-        let compiled: { source: string; line: RegExp } | undefined;
-        return read((text, isLast) => {
-          const wanted = pattern();
-          if (wanted !== compiled?.source)
-            compiled = wanted === undefined ? undefined : { source: wanted, line: new RegExp(wanted, 'y') };
-          return scan(text, isLast, compiled && { pattern: compiled.line, fromLine });
-        });
-      },
+      batches: scanned,
     },
     [Symbol.asyncDispose]: async () => void (await batches.return(undefined)),
   };

@@ -322,3 +322,24 @@ describe('a large file', () => {
     },
   );
 });
+
+it.each([
+  ['utf8', '\n'],
+  ['latin1', '\r\n'],
+] as const)('a scan on several threads gives what a scan on one gives, in %s', async (encoding, ending) => {
+  // The accents begin late, so the encoding changes under the threads. Some quoted values span plain-looking lines.
+  const lineOf = (at: number): string => {
+    const name = `${at > 1_500 ? 'João' : 'Ana'} ${'p'.repeat(1_000 + (at % 50))}`;
+    if (at % 1_000 === 700) return `${at};1,50;"x${`${ending}7;1,50;y`.repeat(40_000)}"`;
+    return `${at};${at % 600 === 599 ? odd[at % odd.length] : '1,50'};${name}`;
+  };
+  const text = ['id;valor;nome', ...Array.from({ length: 5_000 }, (_, at) => lineOf(at)), ''].join(ending);
+  const file = await fileOf(Buffer.from(text, encoding));
+
+  const scan = async (threadBytes: number) => {
+    const options = { bulkBytes: 0, threadBytes, quote: '"' } as const;
+    const { columns } = await inspect(file, options);
+    return JSON.stringify([columns, await staged(file, columns, options)]);
+  };
+  expect((await scan(0)) === (await scan(Infinity))).toBe(true);
+});

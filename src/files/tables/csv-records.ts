@@ -161,14 +161,33 @@ const openQuoteJudge = (dialect: CsvDialect) => {
  * Selects the lines, from `fromLine` on, that need not be split into cells. `pattern` is a sticky regex that
  * matches one whole line with its line ending.
  */
-type PlainPattern = { readonly pattern: RegExp; readonly fromLine: number };
+type PlainPattern = {
+  readonly pattern: RegExp;
+  readonly fromLine: number;
+  readonly matched?: MatchedLines | undefined;
+};
+
+/** The plain lines that follow a chunk's first line feed, if another thread has matched them: their number and length. */
+export type MatchedLines = { readonly count: number; readonly length: number };
 
 /** Consecutive plain lines, and the offset after them. */
 type Run = { readonly count: number; readonly text: string; readonly end: number };
 
-const plainRun = (text: string, start: number, pattern: RegExp): Run | undefined => {
+export const plainRun = (
+  text: string,
+  start: number,
+  pattern: RegExp,
+  matched?: MatchedLines & { readonly start: number },
+): Run | undefined => {
   let [end, count] = [start, 0];
-  for (pattern.lastIndex = start; pattern.test(text); count++) end = pattern.lastIndex;
+
+  for (; ; count++) {
+    if (end === matched?.start) [end, count] = [end + matched.length, count + matched.count];
+
+    pattern.lastIndex = end;
+    if (!pattern.test(text)) break;
+    end = pattern.lastIndex;
+  }
   return count === 0 ? undefined : { count, text: text.slice(start, end), end };
 };
 
@@ -254,12 +273,13 @@ export const openCsvSplitter = (name: string, dialect: CsvDialect) => {
   const scan = (chunk: string, isLast: boolean, plain?: PlainPattern): (Row | PlainLines)[] => {
     const items: (Row | PlainLines)[] = [];
     const paddedRun = paddedRuns(separator);
+    const matched = plain?.matched && { ...plain.matched, start: rest.length + chunk.indexOf('\n') + 1 };
     const skip = (text: string, start: number): number => {
       // Text this long may contain an oversized row, so leave it to the full parser, which checks the limit.
       if (!plain || line < plain.fromLine || text.length - start > tableLimits.rowLength) return start;
 
       for (let at = start; ; ) {
-        const run = plainRun(text, at, plain.pattern) ?? paddedRun(text, at, plain.pattern);
+        const run = plainRun(text, at, plain.pattern, matched) ?? paddedRun(text, at, plain.pattern);
         if (!run) return at;
 
         items.push({ line, count: run.count, text: run.text });

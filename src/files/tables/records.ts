@@ -26,6 +26,8 @@ export type RecordOptions = TextOptions & {
   readonly layout?: FixedLayout;
   /** Only report a fixed-width file's trailer that disagrees with its records. */
   readonly ignoreTotals?: boolean;
+  /** A CSV file of at least this size is scanned on several threads. */
+  readonly threadBytes?: number;
   /** The header of earlier files of the same table. */
   readonly knownHeader?: KnownHeader;
 };
