@@ -1,5 +1,7 @@
-import { digitRules } from '../../shared/mask.ts';
+import type { DuckDBConnection } from '@duckdb/node-api';
+import { digitRules, maskText } from '../../shared/mask.ts';
 import { quoteText } from './session.ts';
+import { registerTextFunction } from './text-function.ts';
 
 /**
  * Applies one masking rule in DuckDB SQL. This file mirrors `maskText` of src/shared/mask.ts, so that large
@@ -31,8 +33,16 @@ export const maskSql = (value: string): string => {
   return `CASE WHEN strlen(${value}) = 11 AND regexp_full_match(${value}, '\\d{11}') THEN concat('***.', ${value}[4:6], '.', ${value}[7:9], '-**') WHEN regexp_matches(${value}, ${suspicion}) THEN ${masked} ELSE ${value} END`;
 };
 
-/** Returns SQL that masks each string of the list expression `list`. */
-export const maskListSql = (list: string): string => `list_transform(${list}, lambda x: ${maskSql('x')})`;
+/** Up to this many rows, calling JavaScript costs less than planning the long SQL of `maskSql`. */
+const maxRowsInJavaScript = 20_000;
+
+/** Returns the quicker way to mask a text expression in a statement of about `rows` rows on this connection. */
+export const openMasking = (connection: DuckDBConnection, rows: number): ((value: string) => string) => {
+  if (rows > maxRowsInJavaScript) return maskSql;
+
+  registerTextFunction(connection, 'lastro_mask', maskText);
+  return (value) => `lastro_mask(${value})`;
+};
 
 /**
  * Returns a SQL condition for whether any of these text and list expressions may need masking. It runs one

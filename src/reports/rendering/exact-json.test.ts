@@ -1,7 +1,7 @@
 // @module-tag slow
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { maskListSql, maskSql, suspectSql } from '../../platform/duckdb/mask-sql.ts';
+import { maskSql, openMasking, suspectSql } from '../../platform/duckdb/mask-sql.ts';
 import { allRows, type DuckSession, openDuckDb, quoteText } from '../../platform/duckdb/session.ts';
 import { maskText } from '../../shared/mask.ts';
 import { exactJson, preparedJson, registerExactJson, unmarkedJson, unmarkedText } from './exact-json.ts';
@@ -74,26 +74,30 @@ describe('masks in SQL', () => {
     );
   });
 
-  it('masking a list column in SQL gives each element the same result as masking it in TypeScript', async () => {
-    const list = fc.option(fc.array(fc.option(text, { freq: 5 }), { maxLength: 4 }), { freq: 9 });
-    const sql = (texts: readonly (string | null)[] | null): string =>
-      texts === null
-        ? 'NULL'
-        : `[${texts.map((one) => (one === null ? 'NULL' : quoteText(`|${one}`))).join(', ')}]::VARCHAR[]`;
-    await fc.assert(
-      fc.asyncProperty(fc.array(list, { minLength: 50, maxLength: 100 }), async (lists) => {
-        const rows = await allRows(
-          session.connection,
-          `SELECT ${maskListSql('x')} AS value FROM (VALUES ${lists.map((found, at) => `(${at}, ${sql(found)})`).join(', ')}) t(n, x) ORDER BY n`,
-        );
-        const masked = lists.map(
-          (texts) => texts?.map((one) => (one === null ? null : maskText(`|${one}`))) ?? null,
-        );
-        expect(rows.map(({ value }) => value)).toEqual(masked);
-      }),
-      { numRuns: 10 },
-    );
-  });
+  it.each([1, 1_000_000])(
+    'masking for %i rows gives each element of a list the same result as TypeScript',
+    async (size) => {
+      const mask = openMasking(session.connection, size);
+      const list = fc.option(fc.array(fc.option(text, { freq: 5 }), { maxLength: 4 }), { freq: 9 });
+      const sql = (texts: readonly (string | null)[] | null): string =>
+        texts === null
+          ? 'NULL'
+          : `[${texts.map((one) => (one === null ? 'NULL' : quoteText(`|${one}`))).join(', ')}]::VARCHAR[]`;
+      await fc.assert(
+        fc.asyncProperty(fc.array(list, { minLength: 50, maxLength: 100 }), async (lists) => {
+          const rows = await allRows(
+            session.connection,
+            `SELECT list_transform(x, lambda y: ${mask('y')}) AS value FROM (VALUES ${lists.map((found, at) => `(${at}, ${sql(found)})`).join(', ')}) t(n, x) ORDER BY n`,
+          );
+          const masked = lists.map(
+            (texts) => texts?.map((one) => (one === null ? null : maskText(`|${one}`))) ?? null,
+          );
+          expect(rows.map(({ value }) => value)).toEqual(masked);
+        }),
+        { numRuns: 10 },
+      );
+    },
+  );
 
   it('the SQL check for personal data flags every row with a value that needs masking, in any text or list column', async () => {
     const row = fc.record({

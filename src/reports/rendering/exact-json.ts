@@ -1,11 +1,6 @@
-import {
-  type DuckDBConnection,
-  type DuckDBDataChunk,
-  DuckDBScalarFunction,
-  type DuckDBVector,
-  VARCHAR,
-} from '@duckdb/node-api';
+import type { DuckDBConnection } from '@duckdb/node-api';
 import { maskSql, replacedSql } from '../../platform/duckdb/mask-sql.ts';
+import { registerTextFunction } from '../../platform/duckdb/text-function.ts';
 import { maskPhoneFields, maskText, phoneField } from '../../shared/mask.ts';
 
 export type ExactJson = {
@@ -45,21 +40,7 @@ const exactJsonFunction = 'lastro_exact_json';
  * their digits, and masks it if requested.
  */
 export const registerExactJson = (connection: DuckDBConnection, how: ExactJson): void => {
-  connection.registerScalarFunction(
-    DuckDBScalarFunction.create({
-      name: exactJsonFunction,
-      parameterTypes: [VARCHAR],
-      returnType: VARCHAR,
-      mainFunction: (_info, input: DuckDBDataChunk, output: DuckDBVector) => {
-        const texts = input.getColumnValues(0);
-        for (let row = 0; row < input.rowCount; row++) {
-          const text = texts[row];
-          output.setItem(row, typeof text === 'string' ? exactJson(text, how) : null);
-        }
-        output.flush();
-      },
-    }),
-  );
+  registerTextFunction(connection, exactJsonFunction, (text) => exactJson(text, how));
 };
 
 /** Returns SQL that turns the strings that start with `marker` in JSON text back into numbers. */
@@ -85,12 +66,17 @@ const riskyToMask =
 const riskyNumber =
   '(?:^|[:\\[,\\s])(?:-?(?:[0-9.]{15}|[0-9]+\\.[0-9]*0(?:[,\\]}\\s]|$)|[0-9.]+[eE]|0\\.000000)|-0(?:[,\\]}\\s]|$))';
 
+/** For so few rows, JavaScript reads every document in less time than DuckDB takes to plan the check. */
+const maxUncheckedRows = 100;
+
 /**
  * Returns SQL that prepares a JSON column for extracting its members. Personal data is masked if requested,
  * and numbers that DuckDB would alter become strings with a prefix that marks them as numbers. The JavaScript
  * function is called only for documents that SQL alone cannot handle.
  */
-export const preparedJson = (column: string, masked: boolean): string => {
+export const preparedJson = (column: string, masked: boolean, rows = Infinity): string => {
+  if (rows <= maxUncheckedRows) return `${exactJsonFunction}(${column})`;
+
   const risk = masked ? `${riskyToMask}|${riskyNumber}` : riskyNumber;
   return `CASE WHEN regexp_matches(${column}, '${risk}') THEN ${exactJsonFunction}(${column}) ELSE ${masked ? maskSql(replacedSql(column, phoneField)) : column} END`;
 };

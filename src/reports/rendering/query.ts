@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import type { DuckDBConnection } from '@duckdb/node-api';
 import { type IdKinds, isCurrentSql } from '../../archive/archive.ts';
-import { maskListSql, maskSql, suspectSql } from '../../platform/duckdb/mask-sql.ts';
+import { openMasking, suspectSql } from '../../platform/duckdb/mask-sql.ts';
 import { allRows, quoteName, quoteText } from '../../platform/duckdb/session.ts';
 import type { OutputColumn } from '../../platform/io/writers/report-file.ts';
 import type { ReportRequest, ReportViewer } from '../contract.ts';
@@ -61,7 +61,11 @@ export const makeRows = async (connection: DuckDBConnection, input: RowsInput) =
   registerExactJson(connection, { masked, marker });
   if (hasShortIds) registerShortCpfs(connection);
 
-  const prepared = named.map((name) => (isJson(name) ? `${preparedJson(name, masked)} AS ${name}` : name));
+  const prepared = named.map((name) =>
+    isJson(name)
+      ? `${preparedJson(name, masked, isLittle && !kind.isTotals ? expectedRows : undefined)} AS ${name}`
+      : name,
+  );
   const withoutShortCpfs = hasShortIds
     ? named.filter(isJson).map((name) => `${withoutShortCpfsSql(name, idKinds)} AS ${name}`)
     : [];
@@ -74,10 +78,12 @@ export const makeRows = async (connection: DuckDBConnection, input: RowsInput) =
     return sql ? [`${sql} AS ${quoteName(column.name)}`] : [];
   });
 
+  const mask = masked ? openMasking(connection, expectedRows) : undefined;
+
   // Build the report's rows as a single view rather than a chain of views, because DuckDB would replan all
   // earlier views for each new one.
   await connection.run(
-    `CREATE TEMP VIEW report_rows AS SELECT ${columns.map((each) => `${finished(each, masked, marker)} AS ${quoteName(each.column.name)}`).join(', ')} FROM (SELECT *, ${suspectRow(columns)} AS ${suspect} FROM ${replaced(`(${values})`, padded)})`,
+    `CREATE TEMP VIEW report_rows AS SELECT ${columns.map((each) => `${finished(each, mask, marker)} AS ${quoteName(each.column.name)}`).join(', ')} FROM (SELECT *, ${suspectRow(columns)} AS ${suspect} FROM ${replaced(`(${values})`, padded)})`,
   );
   const order = kind.isTotals
     ? kind.columns.flatMap(({ name, isKey }) => (isKey ? [name] : []))
@@ -248,13 +254,14 @@ const suspectRow = (columns: readonly Output[]): string => {
  * Returns SQL for a column's final value in the file. Values extracted from JSON were already masked with
  * their document.
  */
-const finished = (each: Output, masked: boolean, marker: string): string => {
+const finished = (each: Output, mask: ((value: string) => string) | undefined, marker: string): string => {
   const { type, name } = each.column;
   const value = quoteName(name);
   if (type === 'json') return unmarkedJson(`CAST(${value} AS VARCHAR)`, marker);
   if (type === 'flat') return unmarkedText(value, marker);
-  if (!masked) return value;
-  if (isMasked(each, 'text')) return `CASE WHEN ${suspect} THEN ${maskSql(value)} ELSE ${value} END`;
-  if (isMasked(each, 'list')) return `CASE WHEN ${suspect} THEN ${maskListSql(value)} ELSE ${value} END`;
+  if (!mask) return value;
+  if (isMasked(each, 'text')) return `CASE WHEN ${suspect} THEN ${mask(value)} ELSE ${value} END`;
+  if (isMasked(each, 'list'))
+    return `CASE WHEN ${suspect} THEN list_transform(${value}, lambda x: ${mask('x')}) ELSE ${value} END`;
   return value;
 };
