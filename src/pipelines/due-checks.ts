@@ -1,4 +1,4 @@
-import { commit, findTable } from '../lake/lake.ts';
+import { commit, currentSnapshot, findTable } from '../lake/lake.ts';
 import { runLeaseFor } from '../platform/jobs/run-lease.ts';
 import { whenFree } from '../platform/jobs/when-free.ts';
 import { shrinksTooMuch } from '../shared/completeness.ts';
@@ -14,7 +14,9 @@ import {
 import { checkName } from './definition/check-name.ts';
 import type { Pipeline } from './definition/declaration.ts';
 import { returnsChanges } from './definition/windows.ts';
-import { dueChecks, recordOutcomes } from './quality/outcomes.ts';
+import { allSets } from './extract/capture-sets.ts';
+import type { CheckTarget } from './quality/check-sql.ts';
+import { dueChecks, recordOutcomes, untriedChecks } from './quality/outcomes.ts';
 import { qualityChanges, stageQuality } from './quality/quality-tables.ts';
 import { silverTable } from './schema/silver-tables.ts';
 import type { LazySession } from './session.ts';
@@ -42,12 +44,25 @@ const isCorrectable = (
   );
 };
 
+/** Whether silver has only the pipeline's first read, with a row for each row of its snapshot, and was never compared. */
+const hasFirstReadWhole = async ({ pool, lake }: CompareDeps, pipeline: Pipeline): Promise<boolean> => {
+  const isFirstCheck = (await untriedChecks(pool, pipeline)).some(({ kind }) => kind === 'source');
+  const [first, ...later] = isFirstCheck ? await allSets(pool, pipeline.name) : [];
+  if (first?.progress.snapshotRows === undefined || later.length > 0) return false;
+
+  const silver = await findTable(lake, silverTable(pipeline.name));
+  const stored = silver && currentSnapshot(silver.metadata)?.summary['total-records'];
+  return Number(stored ?? 0) === first.progress.snapshotRows;
+};
+
 /** The rows that differ from the source and that the next run will not correct, or why they are unknown. */
 const differences = async (
   deps: CompareDeps,
   pipeline: Pipeline,
   signal: AbortSignal,
-): Promise<{ rows: string | Error; isCorrectable?: boolean }> => {
+): Promise<{ rows: CheckTarget['source']; isCorrectable?: boolean }> => {
+  if (await hasFirstReadWhole(deps, pipeline)) return { rows: { counted: true } };
+
   try {
     const comparison = await compareWithSource(deps, pipeline, signal);
     const problem = explainMissingColumns(comparison);

@@ -57,6 +57,7 @@ export const nextStep = (
     layout: at.layout ?? read.layout,
     types: at.types ?? read.types,
     isEveryRow: at.isEveryRow ?? read.isEveryRow,
+    snapshotRows: read.snapshotRows,
   };
   const go = (page: PageState | null | undefined, rest?: Progress['children']): Progress =>
     page

@@ -4,6 +4,7 @@ import { isSourceZone, sourceZoneExpected } from '../../platform/databases/zone.
 import { ExpectedError } from '../../platform/errors.ts';
 import type { Effects } from '../../shared/edit-effect.ts';
 import type { CustomSource, SourcePage } from '../definition/declaration.ts';
+import { beginSnapshot, snapshotIn } from './first-read.ts';
 import { databaseSettings } from './request-settings.ts';
 import { columnChanges, silverType, tableLayout } from './source-columns.ts';
 import {
@@ -166,14 +167,24 @@ const firstChangesPage = async (
 export const tableSource = (stated: DatabaseSourceOptions): CustomSource => {
   const options = { ...stated, cursor: stated.cursor && recordName(stated, stated.cursor) };
   const { table: name, cursor, overlap, urlFrom } = options;
-  const open = (
+  const open = <Result>(
     request: Pick<Request, 'env' | 'signal' | 'silver' | 'scope'>,
-    work: (table: SourceTable) => Promise<SourcePage>,
-  ) => withTable(tableRequest(options, request), request, work);
-  const readTable: CustomSource['readTable'] = (request) =>
-    open(request, (table) =>
-      readPage(table, options, request.next === null ? beginning : JSON.parse(request.next)),
+    work: (table: SourceTable) => Promise<Result>,
+  ): Promise<Result> => withTable(tableRequest(options, request), request, work);
+  const readTable: CustomSource['readTable'] = (request) => {
+    const position: Position = request.next === null ? beginning : JSON.parse(request.next);
+    const read = (table: SourceTable): Promise<SourcePage> => readPage(table, options, position);
+    return snapshotIn(request.scope)?.(read) ?? open(request, read);
+  };
+  const readFirstPage = async (request: Request): Promise<SourcePage> => {
+    const read = (table: SourceTable): Promise<SourcePage> => firstChangesPage(table, options, request);
+    if (request.watermark !== null || !request.scope) return open(request, read);
+
+    const snapshot = await beginSnapshot(request.scope, (work) =>
+      open({ ...request, scope: undefined }, work),
     );
+    return snapshot(read);
+  };
 
   const whole: CustomSource = {
     kind: 'custom',
@@ -188,10 +199,7 @@ export const tableSource = (stated: DatabaseSourceOptions): CustomSource => {
     ...whole,
     name: `${whole.name} by ${cursor} less ${overlap}`,
     changesOnly: true,
-    read: (request) =>
-      request.next === null
-        ? open(request, (table) => firstChangesPage(table, options, request))
-        : readTable(request),
+    read: (request) => (request.next === null ? readFirstPage(request) : readTable(request)),
   };
 };
 

@@ -104,6 +104,8 @@ export type SourcePage = {
    * then counts as a full list.
    */
   readonly isEveryRow?: boolean;
+  /** For the last page of a table's first read, if all its pages saw one snapshot: the number of rows in that snapshot. */
+  readonly snapshotRows?: number;
   /** For the first page: the source's columns. The next read gets them back as `knownColumns`. */
   readonly columns?: readonly string[];
   /** For the first page: fields and their types. From then on, each gets such a column unless it is declared or ignored. */

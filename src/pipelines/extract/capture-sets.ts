@@ -31,6 +31,7 @@ export type Progress = PageState & {
   readonly notice?: string | undefined;
   /** For a source that returns only changes: true if this extraction has every row anyway. */
   readonly isEveryRow?: boolean | undefined;
+  readonly snapshotRows?: SourcePage['snapshotRows'] | undefined;
   /** Set if an earlier release merged a list that stated more records or pages than arrived. Rows that the list lacks are then not deleted. */
   readonly shortfall?: string | undefined;
   /** The columns that a database table had. */

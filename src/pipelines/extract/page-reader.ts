@@ -136,6 +136,7 @@ export type PageRead = {
   readonly partial?: string | undefined;
   readonly notice?: string | undefined;
   readonly isEveryRow?: boolean | undefined;
+  readonly snapshotRows?: number | undefined;
   readonly columns?: readonly string[] | undefined;
   readonly types?: SourcePage['types'];
   readonly layout?: SourcePage['layout'];
@@ -427,8 +428,8 @@ const readCustom = async (
     });
     const after =
       given.next === null ? undefined : { page: page + 1, offset: offset + records, next: given.next };
-    const { isEveryRow, columns, types, layout, notice } = given;
-    return { capture, after, isEveryRow, columns, types, layout, notice };
+    const { isEveryRow, snapshotRows, columns, types, layout, notice } = given;
+    return { capture, after, isEveryRow, snapshotRows, columns, types, layout, notice };
   } catch (error) {
     signal.throwIfAborted();
     if (error instanceof PaginationLostError) throw error;

@@ -9,8 +9,11 @@ export type CheckTarget = {
   /** The relation's name in messages. Default: the relation itself. */
   readonly table?: string;
   readonly columns: readonly Column[];
-  /** For a `source` check: the relation of the rows that differ from the source, or why it could not be read. */
-  readonly source?: string | Error | undefined;
+  /**
+   * For a `source` check: the relation of the rows that differ from the source, why it could not be read, or `counted` if
+   * silver has as many rows as the snapshot that it was just loaded from.
+   */
+  readonly source?: string | Error | { readonly counted: true } | undefined;
   /** The rows that erasures keep out of the table. They count towards a minimum. */
   readonly erasedRows?: number | undefined;
 };
@@ -182,6 +185,11 @@ export const compileCheck = (check: Check, target: CheckTarget): CompiledCheck =
     }
     case 'source':
       if (target.source instanceof Error) throw new CheckError(target.source.message);
+      if (typeof target.source === 'object')
+        return {
+          expected: 'as many rows as the source',
+          rows: `SELECT * FROM ${target.relation} WHERE false`,
+        };
       return { expected: 'no row that differs from the source', rows: `SELECT * FROM ${target.source}` };
     case 'sql':
       return { expected: 'no rows', rows: check.sql.trim().replace(/;$/, '') };
