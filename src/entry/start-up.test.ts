@@ -50,8 +50,8 @@ it.each([
   {
     args: ['sql', 'select 41 + 1'],
     prints: /42/,
-    maxOwn: 175,
-    needs: ['zod', 'pg', 'jose', '@duckdb/node-api'],
+    maxOwn: 115,
+    needs: ['zod', '@duckdb/node-api'],
   },
 ])(
   "at start-up, `lastro $args.0` imports at most $maxOwn of Lastro's modules, and no large library that it does not need",

@@ -4,7 +4,6 @@ import type { Config } from '../../platform/config.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { openEngine } from '../engines/open-engine.ts';
 import type { Lake, Table } from '../iceberg/table.ts';
-import { findTable } from '../iceberg/tables.ts';
 import type { LakeEngine } from '../query/engine.ts';
 
 /**
@@ -49,6 +48,7 @@ export const withTable = async (
 ): Promise<void> => {
   await using commandLake = openCommandLake(context);
   const lake = await commandLake.lake();
+  const { findTable } = await import('../iceberg/tables.ts');
   const table = await findTable(lake, name);
   if (!table) throw new ExpectedError(`table ${name} not found; see \`lastro tables\``, 1);
   await work(lake, table);

@@ -9,6 +9,7 @@ import { integerOption, positiveOption } from '../../platform/cli/numbers.ts';
 import { acceptsOut } from '../../platform/cli/output-option.ts';
 import { readersOption } from '../../platform/cli/readers-option.ts';
 import { workFolder } from '../../platform/cli/temp-dir.ts';
+import { openOnce } from '../../platform/concurrency.ts';
 import type { Config } from '../../platform/config.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { produceOutputFile } from '../../platform/io/output-file.ts';
@@ -16,7 +17,8 @@ import { readTextStream } from '../../platform/io/text-file.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { isTimeZone } from '../../shared/zones.ts';
 import type { Readers } from '../iceberg/governance.ts';
-import { configuredPolicies } from '../policies/policies.ts';
+
+import type { Policies } from '../iceberg/policy-schema.ts';
 import type { CopyTarget, QueryOptions } from '../query/engine.ts';
 import type { Guard } from '../query/guard.ts';
 import type { ExportDeps } from '../results/export-query.ts';
@@ -160,7 +162,7 @@ const runSql = async (context: CliContext, query: string | undefined, options: O
       timeoutMs: options.timeout && options.timeout * 1_000,
       // Only DuckDB queries need this guard, which audits reads of columns with personal data. Trino and
       // Athena have their own access control and audit log.
-      guard: engineName === 'duckdb' ? await terminalGuard(context) : undefined,
+      guard: engineName === 'duckdb' ? terminalGuard(context) : undefined,
     };
     if (options.zone) await write(stderr, `Time zone: ${options.zone}\n`);
     if (isInteractive) {
@@ -181,7 +183,7 @@ const runSql = async (context: CliContext, query: string | undefined, options: O
         ...exporting,
         lake: await commandLake.lake(),
         pool: await context.postgres(),
-        policies: await configuredPolicies(config),
+        policies: await policiesOf(context),
       };
       await write(
         stdout,
@@ -219,12 +221,16 @@ const truncation = (truncated: boolean): string => (truncated ? ', truncated; us
 const rowCount = (rows: number, truncated: boolean): string =>
   `(${plainCount(rows, 'row')}${truncation(truncated)})\n`;
 
-const terminalGuard = async (context: CliContext): Promise<Guard> => {
-  const policies = await configuredPolicies(context.config());
+// A query without tables needs no policies, whose modules load the database's driver.
+const policiesOf = async (context: CliContext): Promise<Policies> =>
+  (await import('../policies/policies.ts')).configuredPolicies(context.config());
+
+const terminalGuard = (context: CliContext): Guard => {
+  const policies = openOnce(() => policiesOf(context));
   return async (read) => {
     const trail = { db: await context.postgres(), clock: () => new Date() };
     const { guardForTerminal } = await import('../policies/personal-reads.ts');
-    return guardForTerminal(policies, trail)(read);
+    return guardForTerminal(await policies(), trail)(read);
   };
 };
 

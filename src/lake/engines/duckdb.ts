@@ -11,11 +11,8 @@ import {
   quoteText,
 } from '../../platform/duckdb/session.ts';
 import { readFailure } from '../cache/range-server.ts';
-import { CacheLimitError } from '../cache/whole-files.ts';
 import type { FileCache } from '../file-cache.ts';
-import { formatTableName } from '../iceberg/catalog.ts';
 import type { Lake } from '../iceberg/table.ts';
-import { listTables } from '../iceberg/tables.ts';
 import type { QuerySource } from '../policies/mask-notices.ts';
 import { parseStatement } from '../query/duckdb-statement.ts';
 import { type LakeEngine, QueryError, type QueryOptions, querySignal } from '../query/engine.ts';
@@ -81,7 +78,7 @@ export const openDuckDbEngine = ({
       isReusable = isolated;
     } catch (error) {
       signal.throwIfAborted();
-      throw toQueryError(readFailure(error));
+      throw await toQueryError(readFailure(error));
     } finally {
       clear();
       over.resolve();
@@ -136,6 +133,9 @@ type Running = {
 
 /** Returns the query that answers SHOW TABLES. */
 const tablesQuery = async ({ lake }: LakeParts, namespace: string | undefined): Promise<string> => {
+  const { formatTableName } = await import('../iceberg/catalog.ts');
+  const { listTables } = await import('../iceberg/tables.ts');
+
   const views = (await lake.catalog.views?.()) ?? [];
   const names = [...(await listTables(lake)).map(formatTableName), ...views.map(({ name }) => name)];
   const shown = names.filter((name) => !namespace || name.startsWith(`${namespace}.`));
@@ -214,7 +214,8 @@ const prepare = async (
   };
 };
 
-const toQueryError = (error: unknown): unknown => {
+const toQueryError = async (error: unknown): Promise<unknown> => {
+  const { CacheLimitError } = await import('../cache/whole-files.ts');
   if (error instanceof CacheLimitError)
     return new QueryError(error.message, { cause: error, fault: 'engine' });
 

@@ -4,7 +4,6 @@ import { workFolder } from '../../platform/cli/temp-dir.ts';
 import { openOnce } from '../../platform/concurrency.ts';
 import type { Config } from '../../platform/config.ts';
 import { ExpectedError } from '../../platform/errors.ts';
-import { openFileCache } from '../file-cache.ts';
 import type { Lake } from '../iceberg/table.ts';
 import type { LakeEngine } from '../query/engine.ts';
 
@@ -70,6 +69,7 @@ export const openEngine = async ({
   const engine = openDuckDbEngine({
     isolated,
     open: openOnce(async () => {
+      const { openFileCache } = await import('../file-cache.ts');
       const opened = await lake();
       // Each process needs its own cache folder, because opening a cache deletes the files already in it.
       folder = await mkdtemp(join(temporaryParent, 'sql-cache-'));

@@ -4,14 +4,17 @@
 import type { Dispatcher } from 'undici';
 import { ConnectionError } from './errors.ts';
 
-const firstFixedNode = '24.22.1';
+const firstFixedNode = { minor: 22, patch: 1 };
 
 /**
  * Whether a Node release is known to have the fix; the one bundled for Intel Macs does not. The version of its Brotli
  * library does not show that, because Node patched the library in place.
  */
-export const hasBrotliFix = (node: string = process.versions.node): boolean =>
-  node.startsWith('24.') && node.localeCompare(firstFixedNode, 'en', { numeric: true }) >= 0;
+export const hasBrotliFix = (node: string = process.versions.node): boolean => {
+  const [major, minor = 0, patch = 0] = node.split('.').map(Number);
+  const difference = minor - firstFixedNode.minor || patch - firstFixedNode.patch;
+  return major === 24 && difference >= 0;
+};
 
 /** The value of `Accept-Encoding` for a request that accepts compression. */
 export const acceptedEncodings = (): string => (hasBrotliFix() ? 'gzip, deflate, br' : 'gzip, deflate');

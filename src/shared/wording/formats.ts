@@ -1,9 +1,13 @@
 // Amounts, dates and counts as Brazilians write them.
 
-const currency = new Intl.NumberFormat('pt-BR', { style: 'currency', currency: 'BRL' });
+/** Created on first use, because loading the locale would delay every command. */
+let currency: Intl.NumberFormat | undefined;
 
 /** Formats cents as reais, with a non-breaking space: `R$ 125.000,00`. */
-export const money = (cents: number): string => currency.format(cents / 100);
+export const money = (cents: number): string => {
+  currency ??= new Intl.NumberFormat('pt-BR', { style: 'currency', currency: 'BRL' });
+  return currency.format(cents / 100);
+};
 
 /** Like `money`, with an ordinary space, for a terminal. */
 export const plainMoney = (cents: number): string => money(cents).replace(/\s/, ' ');
