@@ -15,6 +15,7 @@ export const benchmarks: Record<string, string | null> = {
   'erase.ts': '--sizes 1000',
   'failover.ts': '--lease 10',
   'insights.ts': '--orders 1000',
+  'jobs/jobs.ts': '--scale 0.2',
   'load/load.ts': '--sizes 1',
   'load/load-corrections.ts': '--rows 2000 --days 4 --runs 1',
   'load/load-erasures.ts': '--rows 2000 --erasures 5 --runs 1',

@@ -140,3 +140,15 @@ export const measure = async (
 /** The run that took the median time. */
 export const median = (results: readonly Measured[]): Measured =>
   results.toSorted((a, b) => a.seconds - b.seconds)[Math.floor(results.length / 2)] as Measured;
+
+/** CPU seconds that these processes and all their descendants have used, from /proc (Linux). */
+export const cpuSecondsOfTrees = (roots: readonly number[]): number => {
+  const all = readdirSync('/proc').flatMap((entry) => {
+    const stat = /^\d+$/.test(entry) ? statOf(entry) : undefined;
+    return stat ? [{ ...stat, pid: Number(entry) }] : [];
+  });
+
+  const members = new Set(roots);
+  for (const pid of members) for (const each of all) if (each.parent === pid) members.add(each.pid);
+  return all.reduce((total, { pid, cpuSeconds }) => total + (members.has(pid) ? cpuSeconds : 0), 0);
+};

@@ -4,14 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { cpfOf } from '../../sandbox/documents.ts';
-import { eraseFromLake, openConfiguredLake, withLakeDeps } from '../../src/lake/lake.ts';
 import type { LoadSummary } from '../../src/load/summary.ts';
-import { captureIndex } from '../../src/pipelines/pipelines.ts';
-import { parseConfig } from '../../src/platform/config.ts';
 import { startEmbeddedPostgres } from '../../src/platform/postgres/embedded.ts';
 import { migrate } from '../../src/platform/postgres/migrations.ts';
 import { openPool } from '../../src/platform/postgres/pool.ts';
-import { startSuppression, suppressionDeps } from '../../src/platform/privacy/suppressions.ts';
+import { erasePeople } from '../erased-people.ts';
 import { machine } from '../machine.ts';
 import { checkout, type Measured, measure, median } from '../processes.ts';
 
@@ -72,22 +69,8 @@ const install = async (erased: readonly number[]) => {
   const site = { erased: erased.length, load, results: [] as Measured[] };
   if (erased.length === 0) return site;
 
-  const config = parseConfig(env);
-  const { lake, close } = await openConfiguredLake({ config, pool });
   const started = performance.now();
-  await withLakeDeps({ config, pool, lake }, async (deps) => {
-    for (const id of erased) {
-      const request = { cpf: cpfAt(id), at: new Date() };
-      await startSuppression(suppressionDeps(config, pool), { ...request, key, reference: `LGPD-${id}` });
-      await eraseFromLake(deps, {
-        ...request,
-        heldAreas: [],
-        captures: captureIndex(deps.pool),
-        dryRun: false,
-      });
-    }
-  });
-  await close();
+  await erasePeople(env, pool, erased.map(cpfAt));
   process.stderr.write(
     `${erased.length} erasures took ${Math.round((performance.now() - started) / 1000)} s\n`,
   );
