@@ -123,6 +123,45 @@ describe('a MySQL column in the position of another, with its type', () => {
 describe('PostgreSQL', () => {
   beforeEach(({ skip }) => skip(sourceMissing.postgres !== undefined, sourceMissing.postgres));
 
+  it('a first read sees one snapshot and counts its rows, and a later read sees each page anew', async () => {
+    await t.postgres.run(
+      `CREATE TABLE fixa (id int PRIMARY KEY, n int NOT NULL); INSERT INTO fixa VALUES (1, 1), (2, 2), (3, 3)`,
+    );
+    const source = databaseSource({ urlFrom: 'FIXA', table: 'fixa', cursor: 'n', overlap: '9', pageRows: 2 });
+
+    const readAround = async (watermark: string | null, change: string) => {
+      await using scope = new AsyncDisposableStack();
+      const [env, signal] = [{ FIXA: t.postgres.url }, AbortSignal.timeout(60_000)];
+      const request = { from: new Date(), to: new Date(), slice: {}, watermark, env, scope, signal };
+      const first = await source.read({ ...request, next: null });
+      await t.postgres.run(change);
+      const { body, snapshotRows } = await source.read({ ...request, next: first.next });
+      return [JSON.parse(Buffer.from(body).toString()), snapshotRows];
+    };
+
+    expect(await readAround(null, 'UPDATE fixa SET n = 4 WHERE id = 3')).toEqual([[{ id: '3', n: '3' }], 3]);
+    expect(await readAround('3', 'UPDATE fixa SET n = 5 WHERE id = 3')).toEqual([
+      [{ id: '3', n: '5' }],
+      undefined,
+    ]);
+  });
+
+  it.each([
+    ['contada', "'2020-01-02'", 'as many rows as the source'],
+    ['comparada', "'infinity'", 'no row that differs from the source'],
+  ])('a first run compares the values only if the counts differ: %s', async (name, day, expected) => {
+    await t.postgres.run(`CREATE TABLE ${name} (id int PRIMARY KEY, dia date, atualizado_em timestamp NOT NULL DEFAULT '2020-01-01');
+      INSERT INTO ${name} SELECT generate_series(1, 50), '2020-01-01'`);
+    await t.propose(name, t.postgres.url);
+    await t.postgres.run(`INSERT INTO ${name} VALUES (51, ${day})`);
+    await t.pipeline('run', name);
+
+    const checked = await t.rows(
+      `SELECT DISTINCT esperado FROM qualidade.resultados WHERE tabela = 'silver.${name}'`,
+    );
+    expect(checked).toEqual([[expected]]);
+  });
+
   it('does not take a column of a recreated table for the renamed one in its position', async () => {
     await t.postgres.run(
       "CREATE TABLE lojas (id int PRIMARY KEY, fax text); INSERT INTO lojas VALUES (1, 'x')",
