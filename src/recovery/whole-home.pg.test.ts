@@ -1,5 +1,5 @@
 // @module-tag slow
-import { readdir, rm } from 'node:fs/promises';
+import { readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { startReceiver } from '../../test/recovery/backed-up.ts';
@@ -72,4 +72,19 @@ it('with the service, a command that has returned survives the loss of the home'
 
   expect(await lastro('restore', '--at', before.toISOString())).toContain('withdrawals  1 reapplied');
   expect(await rowsOf(site, 'banco.metas')).toContain('1 2');
+}, 180_000);
+
+it('a declaration outlives a restore, in a home that has only ever loaded files', async () => {
+  await using opened = new AsyncDisposableStack();
+  const { root, lastro, load, lose, spawn } = await openHome(opened);
+  const rows = 'cpf,renda\n48362070536,9000\n';
+  await writeFile(join(root, 'rendas.csv'), rows);
+  await lastro('backup', 'base');
+
+  await spawn('load', join(root, 'rendas.csv'), '--table', 'banco.rendas', '--personal', 'cpf:delete');
+  await lose('postgres');
+  await lastro('restore');
+  await load('banco.rendas', rows);
+
+  expect(await lastro('erase', '48362070536', '--dry-run')).toMatch(/would be erased:\s+banco\.rendas/);
 }, 180_000);

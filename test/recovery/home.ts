@@ -1,11 +1,15 @@
+import { execFile } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { promisify } from 'node:util';
 import { expect } from 'vitest';
 import { copyTemplateCluster } from '../services/servers/template-cluster.ts';
 import { type Server, startServer } from './backed-up.ts';
 import { type Outcome, runCommandLine } from './installation.ts';
+
+const entry = join(import.meta.dirname, '../../src/entry/lastro.ts');
 
 /** An installation with the default settings: its database, object store and keys are all in its home. */
 export const openHome = async (opened: AsyncDisposableStack) => {
@@ -45,6 +49,9 @@ export const openHome = async (opened: AsyncDisposableStack) => {
       await writeFile(file, csv);
       await lastro('load', file, '--table', table, ...options);
     },
+    /** Runs a command as a process of its own, which also copies its journal entries to the object store. */
+    spawn: (...args: string[]) =>
+      promisify(execFile)(process.execPath, [entry, ...args], { env: { ...process.env, ...env } }),
     /** Stops the database, and deletes a folder of the home. Default: the whole home. */
     lose: async (folder = ''): Promise<void> => {
       await stop();

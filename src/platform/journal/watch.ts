@@ -192,11 +192,13 @@ export const publishOrWarn = async (context: CliContext): Promise<void> => {
 };
 
 /**
- * Publishes the entries of a load or build that took `ms` milliseconds. These commands work without the journal's
- * secret, and then leave that to an API or worker, as they do the entries of orders.
+ * Publishes the entries of a load or build that took `ms` milliseconds. On a machine that only connects to the
+ * installation, these commands work without the journal's secret, and leave that to an API or worker.
  */
 export const publishTableChanges = async (context: CliContext, db: Db, ms: number): Promise<void> => {
-  if (!hasSecret(context.config(), 'PERSON_ID_KEY')) return;
+  const config = context.config();
+  const holdsInstallation = config.DATABASE_URL === undefined;
+  if (!holdsInstallation && !hasSecret(config, 'PERSON_ID_KEY')) return;
 
   const { rowCount } = await db.query(
     `SELECT FROM journal_entries entry, recovery_state
