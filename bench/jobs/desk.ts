@@ -26,9 +26,9 @@ const cooperative: Workload = {
     const api = await clientOf(desk, 'CRD01', 'quorum:decide');
 
     const inProcess = async (): Promise<unknown> => {
-      const { input } = parseInput(quorumCase);
-      if (!input) throw new Error('the case is invalid');
-      return decide(input);
+      const parsed = parseInput(quorumCase);
+      if (!parsed.ok) throw new Error('the case is invalid');
+      return decide(parsed.input);
     };
     return [
       {

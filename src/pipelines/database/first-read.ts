@@ -2,7 +2,7 @@
  * A table's first read sees one snapshot, so a count shows that no row is missing, and the table need not be read again.
  * Later reads, and a first one that was interrupted, keep no transaction open between their pages.
  */
-import type { SourcePage } from '../definition/declaration.ts';
+import type { ReadScope, SourcePage } from '../definition/declaration.ts';
 import type { SourceTable } from './source-table.ts';
 
 type ReadPage = (table: SourceTable) => Promise<SourcePage>;
@@ -11,14 +11,14 @@ type Open = <Result>(work: (table: SourceTable) => Promise<Result>) => Promise<R
 /** Reads a page in the open transaction, and ends the transaction after the last page or a failure. */
 type Snapshot = (read: ReadPage) => Promise<SourcePage>;
 
-const snapshots = new WeakMap<AsyncDisposableStack, Snapshot>();
+const snapshots = new WeakMap<ReadScope, Snapshot>();
 
 /** The snapshot in which a read's next page is to be read, if it has one. */
-export const snapshotIn = (scope: AsyncDisposableStack | undefined): Snapshot | undefined =>
+export const snapshotIn = (scope: ReadScope | undefined): Snapshot | undefined =>
   scope && snapshots.get(scope);
 
 /** Opens the table in a transaction that lasts at most as long as `scope`. */
-export const beginSnapshot = async (scope: AsyncDisposableStack, open: Open): Promise<Snapshot> => {
+export const beginSnapshot = async (scope: ReadScope, open: Open): Promise<Snapshot> => {
   const opened = Promise.withResolvers<SourceTable>();
   const released = Promise.withResolvers<void>();
   const ended = open((table) => {

@@ -78,7 +78,7 @@ export type HttpSource = {
 };
 
 /** Shared by all pages of one read. `defer` registers a clean-up function that runs when the read ends or fails. */
-type ReadScope = { readonly defer: (close: () => Promise<void>) => void };
+export type ReadScope = { readonly defer: (close: () => Promise<void>) => void };
 
 /** One page of a custom source: its bytes, and the cursor of the next page. */
 export type SourcePage = {
