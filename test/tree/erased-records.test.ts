@@ -9,7 +9,7 @@ const screens = /\bscreen(Rows|Response|Events|Entry)\(/;
 
 /** The writers whose input another file screens, by that file. */
 const screenedBy: Record<string, string[]> = {
-  'load/writing/erased-rows.ts': ['load/write.ts', 'load/writing/upsert.ts'],
+  'load/writing/erased-rows.ts': ['load/writing/data-files.ts', 'load/writing/upsert.ts'],
   'pipelines/capture/erased-records.ts': ['pipelines/extract/bronze.ts'],
   'pipelines/transform/2-select/lines.ts': [
     'pipelines/transform/2-select/order/known-events.ts',

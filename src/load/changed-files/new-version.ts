@@ -13,7 +13,7 @@ import type { Work } from '../work.ts';
 import { withoutKnownRows } from '../writing/overlap.ts';
 import { isOfFileSql, quarantineOf } from '../writing/quarantine.ts';
 import type { Part } from '../writing/relations.ts';
-import { dataFileName, findRows, isStoredSql, type StoredPlan } from './stored-rows.ts';
+import { dataFileName, findRows, isStoredSql, type StoredPlan } from '../writing/stored-rows.ts';
 
 /** Leaves out the rejected rows that the earlier version has already put in quarantine. */
 const newRejects = async (work: Work, part: Part, earlier: LoadedFile): Promise<readonly string[]> => {

@@ -9,10 +9,12 @@ import type { Schema } from '../inputs/schema.ts';
 import type { Work } from '../work.ts';
 import { withoutErased } from './erased-rows.ts';
 import {
+  type Batch,
   type Converted,
   completed,
   lastColumnOf,
   type MappedInput,
+  type Numbered,
   type Part,
   splitRows,
 } from './relations.ts';
@@ -22,16 +24,6 @@ export const minBatchFiles = 8;
 
 /** The column that has a row's `fileNumber`. */
 export const fileNumberColumn = '"__file"';
-
-/** The valid rows of one or more files with the same columns. `rows` and `keys` have `fileNumberColumn`. */
-export type Numbered = Pick<Part, 'names' | 'rows' | 'keys'>;
-
-export type Batch = Numbered & {
-  /** The number of valid rows of each file, by its number, in order. */
-  readonly counts: ReadonlyMap<number, number>;
-  /** SQL that sorts `rows` by file and line. */
-  readonly order: string;
-};
 
 export type SmallInput = MappedInput & { readonly options: () => InspectOptions };
 

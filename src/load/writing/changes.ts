@@ -15,12 +15,12 @@ import {
   TableConflictError,
 } from '../../lake/lake.ts';
 import { sumOf } from '../../shared/sum.ts';
-import { isStoredSql, type StoredRows } from '../changed-files/stored-rows.ts';
 import type { UnchangedFiles } from '../inputs/precedence.ts';
 import type { Schema } from '../inputs/schema.ts';
 import type { Work } from '../work.ts';
 import type { Part } from './relations.ts';
 import { retypedRows, retypeSummary, type SchemaPlan } from './retype.ts';
+import { isStoredSql, type StoredRows } from './stored-rows.ts';
 import { upsertChange } from './upsert.ts';
 
 export type LoadedRows = {

@@ -1,10 +1,9 @@
 import { type DataFile, keepsRowOrder, streamDataFiles, type Table } from '../../lake/lake.ts';
 import { sumOf } from '../../shared/sum.ts';
-import { dataFileName } from '../changed-files/stored-rows.ts';
 import type { WrittenRows } from '../journal.ts';
 import type { Work } from '../work.ts';
-import type { Batch } from './batches.ts';
-import type { Part } from './relations.ts';
+import type { Batch, Part } from './relations.ts';
+import { dataFileName } from './stored-rows.ts';
 
 export type WrittenPart = {
   readonly rows: number;

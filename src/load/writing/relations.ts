@@ -8,16 +8,15 @@ import {
 } from '../../files/files.ts';
 import type { PrimitiveType } from '../../lake/lake.ts';
 import { type DuckSession, quoteName, quoteText } from '../../platform/duckdb/session.ts';
-import type { StoredRows } from '../changed-files/stored-rows.ts';
 import { type Conversion, convertedValue, losesValue, needsZone } from '../inputs/conversions.ts';
 import type { Input } from '../inputs/input.ts';
 import { matchColumns, type Schema } from '../inputs/schema.ts';
 import type { LoadedFile, WrittenRows } from '../journal.ts';
 import { readableType } from '../recipe/follow.ts';
 import type { Work } from '../work.ts';
-import type { Batch } from './batches.ts';
 import { respelled } from './documents.ts';
 import { checkKeys } from './keys.ts';
+import type { StoredRows } from './stored-rows.ts';
 
 /** A file's relation to the loaded file whose place it takes in the journal. */
 type Version = {
@@ -59,6 +58,17 @@ export type Part = {
     /** Those of `rejects` whose cells are still as the file has them. */
     readonly readerRejects: readonly string[];
   };
+};
+
+/** The valid rows of one or more files with the same columns. `rows` and `keys` have the column `__file`, with their `fileNumber`. */
+export type Numbered = Pick<Part, 'names' | 'rows' | 'keys'>;
+
+/** Small files that were read together; see `batches.ts`. */
+export type Batch = Numbered & {
+  /** The number of valid rows of each file, by its number, in order. */
+  readonly counts: ReadonlyMap<number, number>;
+  /** SQL that sorts `rows` by file and line. */
+  readonly order: string;
 };
 
 /** A column of a relation, with its type in the relation and its type in the table. */

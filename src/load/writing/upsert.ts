@@ -3,8 +3,8 @@ import { allRows, quoteName } from '../../platform/duckdb/session.ts';
 import { requirePrecedence, type UnchangedFiles } from '../inputs/precedence.ts';
 import type { Schema } from '../inputs/schema.ts';
 import type { Work } from '../work.ts';
-import { fileNumberColumn, type Numbered, numbered } from './batches.ts';
-import type { Part } from './relations.ts';
+import { fileNumberColumn, numbered } from './batches.ts';
+import type { Numbered, Part } from './relations.ts';
 
 export type KeyedLoad = {
   readonly schema: Schema;
