@@ -1,4 +1,4 @@
-import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 const longStepMs = 10;
 
@@ -19,14 +19,4 @@ export const yieldAfter = async <Result>(step: () => Result): Promise<Result> =>
   } finally {
     if (performance.now() - started > longStepMs) await sleep(pauseMs);
   }
-};
-
-let lastTurn = 0;
-
-/** Lets timers, signals and sockets run now and then, during a long series of short synchronous steps. */
-export const yieldAtTimes = async (): Promise<void> => {
-  if (performance.now() - lastTurn < longStepMs) return;
-
-  await nextTurn();
-  lastTurn = performance.now();
 };

@@ -63,10 +63,10 @@ const platform = [
   ...['errors.ts', 'concurrency.ts', 'retry.ts', 'version.ts', 'sync-folder.ts', 'home-dir.ts'],
   ...['networks.ts', 'proxy.ts', 'setting-schemas.ts', 'settings', 'config.ts', 'connection-budget.ts'],
   ...['log.ts', 'metrics.ts', 'telemetry.ts', 'public-url.ts', 'cli'],
-  ...['event-loop.ts', 'duckdb', 'io', 'yaml-nesting.ts', 'yaml-file.ts', 'avro', 'columns'],
+  ...['duckdb', 'io', 'yaml-nesting.ts', 'yaml-file.ts', 'avro', 'columns'],
   ...['egress.ts', 'rds.ts', 'periodic-refresh.ts', 'store', 'postgres', 'databases', 'connections', 'kafka'],
   ...['ledger', 'jobs', 'security', 'identity', 'journal', 'privacy'],
-  ...['sandbox.ts', 'http', 'messaging'],
+  ...['event-loop.ts', 'sandbox.ts', 'http', 'messaging'],
 ];
 
 const engine = ['rule-scope.ts', 'people.ts', 'prepare.ts', 'rules.ts', 'eligibility', 'search'];
