@@ -87,7 +87,12 @@ const desk = await openDesk({
 });
 opened.defer(() => desk.close());
 const env = { LASTRO_HOME: desk.home };
-const deps = { ...desk.parts.orders, ...(await openLakeReading(parseConfig(env), pool, opened)), pool };
+const deps = {
+  ...desk.parts.orders,
+  ...(await openLakeReading(parseConfig(env), pool, opened)),
+  pool,
+  refreshSources: async () => {},
+};
 for (const [name, sql] of Object.entries(tables)) {
   const file = join(home, `${name}.parquet`);
   await deps.session.connection.run(`COPY (${sql}) TO ${quoteText(file)}`);
@@ -119,12 +124,12 @@ const exported = await scanBy((table, columns) =>
     format: 'parquet',
   }),
 );
-const timeBatch = (sql: string, at?: 'application') =>
+const timeBatch = (sql: string, at: 'application' | 'now') =>
   timed(() =>
     scoreBatch(deps, { version, sql, at, key: 'id', table: 'b.notas', personIdKey: Buffer.alloc(32) }),
   );
 const batches = {
-  'as of now': await timeBatch('SELECT id, cpf FROM b.clientes'),
+  'as of now': await timeBatch('SELECT id, cpf FROM b.clientes', 'now'),
   '--at application': await timeBatch('SELECT id, cpf, dia AS data_proposta FROM b.clientes', 'application'),
 };
 

@@ -107,10 +107,14 @@ const decisions = async (): Promise<void> => {
     const clock = (): Date => new Date();
     const model = giro(modelKit);
     const outbox = desk.parts.orders;
-    const { version } = await trainModel({ ...lake, ...outbox, pool: desk.db, clock }, model, {
-      asOf: '2025-12-01',
-      reason: 'bench',
-    });
+    const { version } = await trainModel(
+      { ...lake, ...outbox, pool: desk.db, clock, refreshSources: async () => {} },
+      model,
+      {
+        asOf: '2025-12-01',
+        reason: 'bench',
+      },
+    );
     await transaction(desk.db, (tx) =>
       promote(outbox, tx, version, { by: 'bench', reason: 'bench', at: clock() }),
     );

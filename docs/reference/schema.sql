@@ -1305,7 +1305,7 @@ CREATE TABLE model_reports (
   FOREIGN KEY (model, number) REFERENCES model_versions(model, number)
 );
 
--- src/models: The periods in which a version was the champion or the challenger.
+-- src/models: The periods in which a version was the champion or the challenger, or its model was retired.
 CREATE TABLE model_roles (
   model text NOT NULL,
   role text NOT NULL,
@@ -1318,10 +1318,11 @@ CREATE TABLE model_roles (
   EXCLUDE USING gist (text_range((model || ' '::text) || role, (model || ' '::text) || role, '[]'::text) WITH &&, during WITH &&),
   FOREIGN KEY (model, number) REFERENCES model_versions(model, number),
   CHECK (NOT isempty(during)),
-  CHECK (role = ANY (ARRAY['champion'::text, 'challenger'::text]))
+  CHECK (role = ANY (ARRAY['champion'::text, 'challenger'::text, 'retired'::text]))
 );
 CREATE INDEX model_roles_now ON model_roles USING btree (model, role) WHERE upper_inf(during);
 CREATE TRIGGER journal AFTER INSERT ON model_roles FOR EACH ROW WHEN (new.role = 'champion'::text) EXECUTE FUNCTION journal_champion();
+CREATE TRIGGER journal_retirement AFTER INSERT ON model_roles FOR EACH ROW WHEN (new.role = 'retired'::text) EXECUTE FUNCTION journal_model_retirement();
 
 -- src/models: The counts behind each version's validation report.
 CREATE TABLE model_validations (
@@ -2870,6 +2871,17 @@ BEGIN
     -- Otherwise a second restore would take this change for the one that is missing.
     WHERE NOT EXISTS (SELECT FROM unconfirmed_mandates u WHERE (u.tipo, u.chave) = (m.tipo, m.chave))
   ) numbered GROUP BY part;
+  RETURN NULL;
+END $function$;
+
+CREATE OR REPLACE FUNCTION public.journal_model_retirement()
+ RETURNS trigger
+ LANGUAGE plpgsql
+AS $function$
+BEGIN
+  INSERT INTO journal_entries (kind, body)
+  SELECT 'model.retired', jsonb_build_object('model', model, 'area', area_id)
+  FROM model_versions WHERE model = NEW.model AND number = NEW.number;
   RETURN NULL;
 END $function$;
 

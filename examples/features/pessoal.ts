@@ -40,14 +40,26 @@ export default ({ defineModel, defineFeatures }: ModelKit) =>
         reason: 'Parcela em % da renda',
         source: 'proposta',
       },
-      pontuacao_bureau: { kind: 'number', trend: 'falling', reason: 'Pontuação no bureau', source: 'bureau' },
+      pontuacao_bureau: {
+        kind: 'number',
+        trend: 'falling',
+        reason: 'Pontuação no bureau',
+        source: 'bureau',
+        missing: 'O bureau não conhece o cliente',
+      },
       atrasos_180d: {
         kind: 'number',
         trend: 'rising',
         reason: 'Atrasos nos últimos 180 dias',
         source: 'cobrança',
       },
-      salario: { kind: 'number', trend: 'falling', reason: 'Salário', source: 'folha de pagamento' },
+      salario: {
+        kind: 'number',
+        trend: 'falling',
+        reason: 'Salário',
+        source: 'folha de pagamento',
+        missing: 'O cliente não está na folha',
+      },
     },
     approve: { maxProbability: 0.2 },
   });

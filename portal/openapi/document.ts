@@ -55,7 +55,7 @@ export const openApiDocument = async (): Promise<Document> => {
   await reviewRoutes({} as Parameters<typeof reviewRoutes>[0])(app);
   await paperRoutes({} as Parameters<typeof paperRoutes>[0])(app);
   await migrationRoutes({} as Parameters<typeof migrationRoutes>[0])(app);
-  await modelRoutes({} as Parameters<typeof modelRoutes>[0])(app);
+  await modelRoutes({ metrics: openMetrics('routes') } as Parameters<typeof modelRoutes>[0])(app);
   await quorumRoutes({} as Parameters<typeof quorumRoutes>[0])(app);
   await reportRoutes({} as Parameters<typeof reportRoutes>[0])(app);
   await privacyRoutes({} as Parameters<typeof privacyRoutes>[0])(app);

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { CreditModel } from '../../src/client/openapi.ts';
+import { readCutOff } from '../src/pages/models/cut-off-form.ts';
 import {
   ks,
   lineOf,
@@ -76,5 +77,22 @@ describe('credit model status text', () => {
       tone: 'bad',
       title: 'O modelo separa bons e maus pagadores pior do que devia',
     });
+  });
+});
+
+describe('the form of a new cut-off', () => {
+  it('reads whole points, and an approval rate with a decimal comma', () => {
+    expect(readCutOff('points', ' 560 ')).toEqual({ cutOff: 560 });
+    expect(readCutOff('approval', '62,5%')).toEqual({ approvalRate: 0.625 });
+  });
+
+  it.each([
+    ['points', ''],
+    ['points', '56,5'],
+    ['points', '99999'],
+    ['approval', '0,7'],
+    ['approval', '101'],
+  ] as const)('marks the field if the %s are "%s"', (unit, text) => {
+    expect(readCutOff(unit, text)).toMatchObject({ pointer: '/cutOff' });
   });
 });

@@ -3939,6 +3939,7 @@ export type CreditModels = {
     areaId: string;
     champion: number | null;
     challenger: number | null;
+    isRetired: boolean;
     alerts: number;
     severity: 'critical' | 'warning' | null;
     measuredAt: string | null;
@@ -3952,6 +3953,22 @@ export type CreditModelEffect = {
   awaitsMonitoring?: true;
   before: { version: number; cutOff: number; approvalRate: number | null; defaultRate: number | null } | null;
   after: { version: number; cutOff: number; approvalRate: number | null; defaultRate: number | null };
+  swapSet?: {
+    recent: {
+      from: string | null;
+      to: string | null;
+      kept: { applications: number; loans: number; defaults: number };
+      swappedOut: { applications: number; loans: number; defaults: number };
+      swappedIn: { applications: number; loans: number; defaults: number };
+    };
+    matured: {
+      from: string | null;
+      to: string | null;
+      kept: { applications: number; loans: number; defaults: number };
+      swappedOut: { applications: number; loans: number; defaults: number };
+      swappedIn: { applications: number; loans: number; defaults: number };
+    } | null;
+  };
   comparison?: {
     champion: number;
     championAuc: number;
@@ -3963,14 +3980,21 @@ export type CreditModelEffect = {
   callers?: {
     variables: string[];
     features: string[];
+    ruleFields: string[];
     requests: number;
     refused: number;
+    isStillRefused: boolean;
     unknown: number;
     lastRefusedAt: string | null;
     words: string[];
   };
   definition?: {
-    fields: { field: string; before: string | null; after: string | null }[];
+    fields: {
+      field: string;
+      before: string | null;
+      after: string | null;
+      words: { field: string; before: string | null; after: string | null };
+    }[];
     endsTwoPeople: boolean;
   };
 };
@@ -3985,6 +4009,7 @@ export type CreditModel = {
   champion: { number: number; versionId: string; since: string } | null;
   challenger: { number: number; versionId: string; since: string } | null;
   formerChampion?: number;
+  retiredAt?: string;
   measuredAt: string | null;
   pending: {
     change: 'promote' | 'cut_off';
@@ -4001,6 +4026,15 @@ export type CreditModel = {
     warningWords: string[];
   }[];
   asOf?: string;
+  measuredCutOff?: number;
+  defaultsKnownUntil?: string;
+  knockOuts?: {
+    rule: string;
+    reason: string;
+    action: 'refuse' | 'refer';
+    applies: number;
+    missing: number;
+  }[];
   live?: {
     volume: {
       lastDecisionAt: string;
@@ -4028,6 +4062,13 @@ export type CreditModel = {
         unknown: number;
         pooledSince?: string;
       }[];
+      knockOuts?: {
+        rule: string;
+        reason: string;
+        action: 'refuse' | 'refer';
+        applies: number;
+        missing: number;
+      }[];
     } | null;
     months: { month: string; decisions: number; approved: number; referred: number; approvedCents: number }[];
   } | null;
@@ -4042,7 +4083,8 @@ export type CreditModel = {
       | 'volume'
       | 'approval_rate'
       | 'portfolio'
-      | 'early_defaults';
+      | 'early_defaults'
+      | 'late_outcomes';
     source?: 'decisions';
     severity: 'warning' | 'critical';
     direction?: 'above' | 'below';
@@ -4051,6 +4093,7 @@ export type CreditModel = {
     pooledSince?: string;
     title?: string;
     subject: string;
+    variables?: string[];
     words: string;
   }[];
   figures: {
@@ -4202,9 +4245,18 @@ export type CreditDecision = {
     treatment: 'refer' | 'worst' | 'average' | 'rare' | 'outermost';
   }[];
   outOfRange?: { variable: string; value: number }[];
+  knockOuts?: {
+    rule: string;
+    field: string;
+    value: string | number | boolean | null;
+    isMissing: boolean;
+    action: 'refuse' | 'refer';
+    reason: string;
+    source: string;
+  }[];
   snapshots: Record<string, string> | null;
   withheld?: string[];
-  reasons: { variable: string; points: number; text: string }[];
+  reasons: { variable: string; points: number; text: string; rule?: string }[];
   referred: boolean;
   explored: boolean;
   score: number;
@@ -5852,7 +5904,7 @@ export type Api = {
   'GET /v1/models/{model}/versions/{version}/report': { answer: Response };
   'GET /v1/models/{model}/monitoring-report': { answer: Response };
   'GET /v1/models/{model}/versions/{version}/effect': {
-    query: { cutOff?: number };
+    query: { cutOff?: number; approvalRate?: number };
     answer: CreditModelEffect;
   };
   'POST /v1/models/{model}/promote': { body: Promotion; answer: CreditModel };

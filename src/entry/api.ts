@@ -137,7 +137,7 @@ export const startApi = async (parts: Parts): Promise<RunningApi> => {
     await lakeRoutes(parts)(app);
     await queryRoutes(parts)(app);
     await flowRoutes({ ...parts, runKinds: flowRuns })(app);
-    await modelRoutes({ ...parts.orders, config, log: parts.log })(app);
+    await modelRoutes({ ...parts.orders, config, log: parts.log, metrics: parts.metrics })(app);
     await migrationRoutes(parts)(app);
     const { store } = parts.store;
     await mandateRoutes({

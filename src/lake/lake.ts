@@ -307,11 +307,13 @@ export { heldCopyText } from './privacy/holds/holds.ts';
 export { type KeptRead, mayHaveRead, mayRepeatRead, noteReads } from './privacy/kept-reads.ts';
 export { checkNewLinks, requireSoundLinks } from './privacy/links/declarations.ts';
 export {
+  issuerOf,
   type LinkGraph,
   linkGraph,
   ownSubjects,
   pathsToCpf,
   readLinkGraph,
+  scoredLinks,
   subjectsOf,
 } from './privacy/links/graph.ts';
 export { refreshHeldCodes } from './privacy/links/held-codes.ts';

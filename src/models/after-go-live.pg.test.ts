@@ -36,7 +36,16 @@ const findings = ({ report }): string[] =>
 /** Scores the applications of some months in a batch, and returns the share at or above a cut-off, and their mean risk. */
 const scoreBatch = async (version: number, cutOff: number, [from, until]: string[]) => {
   const source = `SELECT * FROM credito.livro WHERE data_proposta >= '${from}' AND data_proposta < '${until}'`;
-  await desk.model('score', 'livro', String(version), '--from', source, '--table', 'credito.notas');
+  await desk.model(
+    'score',
+    'livro',
+    String(version),
+    '--from',
+    source,
+    '--table',
+    'credito.notas',
+    '--replace',
+  );
 
   const [{ approved, risk }] = await desk.sql(
     `SELECT avg((pontuacao >= ${cutOff})::INT) AS approved, avg(probabilidade) FILTER (pontuacao >= ${cutOff}) AS risk FROM credito.notas`,

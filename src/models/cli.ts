@@ -22,12 +22,21 @@ const dryRun = (): Option =>
 
 const repeated = (value: string, earlier: string[] = []): string[] => [...earlier, value];
 
+const shareOf = (text: string): number =>
+  /^\d+([.,]\d+)?\s?%$/.test(text) ? Number.parseFloat(text.replace(',', '.')) / 100 : 0;
+
+const approvalOption = (text: string): number => {
+  const share = shareOf(text);
+  if (share > 0 && share <= 1) return share;
+  throw new InvalidArgumentError('expected a share of the applications with its sign, such as 70%');
+};
+
 const cutOffArgument = (text: string): number | { probability: number } => {
   if (/^\d+[.,]\d+$/.test(text))
     throw new InvalidArgumentError('expected whole points, or a probability with its sign, such as 12.5%');
   if (!text.endsWith('%')) return integerOption(0, 2_000)(text);
-  const percent = /^\d+([.,]\d+)?\s?%$/.test(text) ? Number.parseFloat(text.replace(',', '.')) : 0;
-  if (percent > 0 && percent < 100) return { probability: percent / 100 };
+  const probability = shareOf(text);
+  if (probability > 0 && probability < 1) return { probability };
   throw new InvalidArgumentError('expected a probability above 0% and below 100%');
 };
 
@@ -49,6 +58,9 @@ Examples:
   lastro model promote giro 2 --reason …      make it the champion
   lastro model rollback giro --reason …       make the previous champion active again
   lastro model cut-off giro 570 --reason …    approve from 570 points
+  lastro model cut-off giro --approval 70% --dry-run
+  lastro model retire giro --reason …         end its decisions and monitoring
+  lastro model export giro --out giro.parquet   write its training rows
   lastro model reword giro                    change its reasons, but no score
   lastro model score giro --from credito.novas --table credito.notas
   lastro model reproduce giro 2               train it again and compare the bytes
@@ -67,12 +79,23 @@ Examples:
       "the target's value for a default, unless it is 1 or true (repeatable)",
       repeated,
     )
-    .option('--good <value>', 'its value for a repaid loan (repeatable; default: all others)', repeated)
-    .option('--id <column>', 'unique key column (default: one named like a key, or else a hash of the row)')
     .option(
-      '--stable-id',
-      "if outcomes can still change: use the table's key, or leave them out of that hash",
+      '--good <value>',
+      'its value for a repaid loan (repeatable; needed if several are no default)',
+      repeated,
     )
+    .option(
+      '--refused <mark>',
+      'the rows that got no loan: COLUMN=VALUE, COLUMN= if empty, or COLUMN if filled (repeatable)',
+      repeated,
+    )
+    .option(
+      '--granted <column>',
+      'a column whose values without defaults do mark granted loans (repeatable)',
+      repeated,
+    )
+    .option('--contract-date <column>', 'the day of the contract, which is empty if there was none')
+    .option('--id <column>', 'unique key column (default: one named like a key, or else a hash of the row)')
     .option('--weight <column>', 'sampling weight: the number of applications that a row stands for')
     .option('--date <column>', 'the application date, for out-of-time evaluation and monthly metrics')
     .option('--months <n>', 'outcome window of the target, in months', integerOption(1, 60), 12)
@@ -98,7 +121,7 @@ const addTraining = (model: Command, context: CliContext): void => {
     .argument('<name>', 'model name')
     .option(...jsonOption)
     .action(async (name, options) => (await training()).rewordCommand(context, name, options));
-  effect(model.command('monitor'), 'writes')
+  effect(model.command('monitor'), 'writes-tables')
     .description('compare live decisions and actual defaults with the predictions, and store the metrics')
     .argument('<name>', 'model name')
     .option(...asOf)
@@ -123,7 +146,7 @@ const addTraining = (model: Command, context: CliContext): void => {
     .action(async (name, version, options) =>
       (await training()).unpinCommand(context, name, version, options),
     );
-  effect(model.command('score'), 'writes')
+  effect(model.command('score'), 'writes-tables')
     .description('score a table, file or query in a batch, into a lake table')
     .argument('<name>', 'model name')
     .argument('[version]', `${versionHelp} (default: the champion)`)
@@ -131,10 +154,14 @@ const addTraining = (model: Command, context: CliContext): void => {
       '--from <source>',
       "a table, a file or a SQL query with the version's variables, or the customer's key",
     )
-    .requiredOption('--table <name>', 'the table to write; each run replaces its rows')
+    .requiredOption(
+      '--table <name>',
+      'the table to write; a run replaces the rows of the keys that it scores',
+    )
+    .option('--replace', "delete the table's other rows")
     .option(
       '--at <instant>',
-      "compute features as they were known then: `application` for each row's data_proposta, or an instant such as 2026-12-01T09:00:00-03:00 (default: now)",
+      "compute features as they were known then: `application` for each row's data_proposta, `now`, or an instant such as 2026-12-01T09:00:00-03:00 (default: `application` if the source has that column, or else `now`)",
     )
     .option(
       '--key <column>',
@@ -148,6 +175,15 @@ const addTraining = (model: Command, context: CliContext): void => {
 };
 
 const addShowing = (model: Command, context: CliContext): void => {
+  effect(model.command('export'), 'writes-tables')
+    .description("write a version's training rows, with every feature as it was known")
+    .argument('<name>', 'model name')
+    .argument('[version]', `${versionHelp} (default: the latest)`)
+    .requiredOption('--out <file>', 'the file to write: .parquet or .csv')
+    .option(...jsonOption)
+    .action(async (name, version, options) =>
+      (await import('./commands/export.ts')).exportCommand(context, name, version, options),
+    );
   effect(model.command('list'), 'reads')
     .description('list the declared models with their champions')
     .option(...jsonOption)
@@ -203,13 +239,24 @@ const addChanges = (model: Command, context: CliContext): void => {
     .requiredOption(...reason)
     .option(...jsonOption)
     .action(async (name, options) => (await changes()).rollbackCommand(context, name, options));
+  effect(model.command('retire'), 'writes-journal')
+    .description("end a model's decisions and monitoring, and keep its records")
+    .argument('<name>', 'model name')
+    .requiredOption(...reason)
+    .option(...jsonOption)
+    .action(async (name, options) => (await changes()).retireCommand(context, name, options));
   effect(model.command('cut-off'), 'writes-journal')
     .description('change the lowest approved score without retraining')
     .argument('<name>', 'model name')
     .argument(
-      '<score>',
+      '[score]',
       'the new cut-off: points, or the highest default probability, such as 12.5%',
       cutOffArgument,
+    )
+    .option(
+      '--approval <share>',
+      'instead: the share of the recent applications to approve, such as 70%',
+      approvalOption,
     )
     .requiredOption(...reason)
     .addOption(dryRun())

@@ -7,6 +7,7 @@ import type { Config } from '../platform/config.ts';
 import { openDuckDb } from '../platform/duckdb/session.ts';
 import { openCommandOutbox } from '../platform/messaging/command-outbox.ts';
 import { type Catalogue, loadModels } from './definition/registry.ts';
+import { refreshStaleSources } from './stale-sources.ts';
 import type { PeopleDeps } from './training/people.ts';
 import type { TrainDeps } from './training/train-deps.ts';
 
@@ -54,6 +55,7 @@ export const openModelDeps = async (context: CliContext): Promise<ModelDeps> => 
     ...reading,
     catalogue,
     pool,
+    refreshSources: (queries) => refreshStaleSources(context, { ...reading, pool }, queries),
     clock: () => new Date(),
     jobs: outbox.jobs,
     sqsUrl: outbox.sqsUrl,

@@ -62,7 +62,7 @@ const cardOf = async (name: string, number: number) =>
 
 test.each([
   ['comid', first, 'proposta_id is app_id'],
-  ['semid', withoutId([...first, ...first.slice(0, 20)]), 'proposta_id is computed from all columns'],
+  ['semid', withoutId([...first, ...first.slice(0, 20)]), 'proposta_id is computed from comprometimento, '],
 ])(
   'in %s, deleting an unused column changes neither the test sample nor the card',
   async (name, rows, key) => {
@@ -189,7 +189,10 @@ describe.each([
     const expected = await measured();
     expect(expected.figures).toMatchObject([{ applications: 800 }]);
     expect(expected.alerts).toContainEqual(
-      expect.objectContaining({ subject: 'comprometimento', severity: 'critical' }),
+      expect.objectContaining({
+        variables: expect.arrayContaining(['comprometimento']),
+        severity: 'critical',
+      }),
     );
 
     const column = fc.constantFrom(...variables, 'cor_do_cartao');
@@ -264,7 +267,9 @@ describe('a model with dates and a protected attribute', () => {
   test('a small month is pooled with as few others as needed, and says so', async () => {
     const text = await monitor('2025-06-30');
 
-    expect(text).toMatch(/critical 2025-06-01: Comprometimento \(meses somados desde 05\/2025\): PSI/);
+    expect(text).toMatch(
+      /critical 2025-06-01: O perfil .* Comprometimento \(meses somados desde 05\/2025\): PSI/,
+    );
     expect(text).toMatch(/most shifted.*comprometimento.*months pooled since 2025-05/);
   });
 

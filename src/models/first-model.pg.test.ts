@@ -91,7 +91,7 @@ test('a request may write numbers as the file did, and a percentage sent for a f
 });
 
 test('a batch uses an identifier column, or else numbers its rows and copies their columns', async () => {
-  const score = (from: string) => desk.model('score', 'p', '--from', from, '--table', 'c.notas');
+  const score = (from: string) => desk.model('score', 'p', '--from', from, '--table', 'c.notas', '--replace');
   expect(await score('c.p')).toMatchObject({ rows: 4_000, key: null });
   expect(await desk.sql("SELECT vlrenda::INT AS renda FROM c.notas WHERE proposta_id = '1'")).toEqual([
     { renda: 99_999_999 },
@@ -102,7 +102,7 @@ test('a batch uses an identifier column, or else numbers its rows and copies the
 });
 
 test('a batch is compared with training, and has its reasons in the words of the definition', async () => {
-  const score = (from: string) => desk.model('score', 'p', '--from', from, '--table', 'c.notas');
+  const score = (from: string) => desk.model('score', 'p', '--from', from, '--table', 'c.notas', '--replace');
   expect((await score('c.p')).psi).toBeLessThan(0.01);
 
   const { variables } = (await desk.model('show', 'p', '1')).artefact;
@@ -118,7 +118,7 @@ test('a batch is compared with training, and has its reasons in the words of the
 
 test('a batch reads a file as the load did, by its name or in a query', async () => {
   const scoresFrom = async (from: string) => {
-    await desk.model('score', 'p', '--from', from, '--table', 'c.notas');
+    await desk.model('score', 'p', '--from', from, '--table', 'c.notas', '--replace');
     return desk.sql('SELECT count(*)::INT AS rows, sum(pontuacao)::INT AS points FROM c.notas');
   };
   const file = join(desk.home, 'c.p.csv');
@@ -168,7 +168,7 @@ test('monitoring the same population raises no alert, and reports no conversion 
   const later = csvOf(fileOf(2_000, 12));
   await desk.load('c.p', later);
   await desk.load('c.novos', later);
-  const batch = await desk.model('score', 'p', '--from', 'c.novos', '--table', 'c.notas');
+  const batch = await desk.model('score', 'p', '--from', 'c.novos', '--table', 'c.notas', '--replace');
 
   // Referred applications are not approved, even if they reach the cut-off.
   expect(batch.referred).toBeGreaterThan(0);

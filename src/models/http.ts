@@ -6,6 +6,7 @@ import { type Principal, requirePerson } from '../platform/http/auth.ts';
 import { Problem } from '../platform/http/problem.ts';
 import { principalOf, type Routes } from '../platform/http/server.ts';
 import type { Log } from '../platform/log.ts';
+import type { Metrics } from '../platform/metrics.ts';
 import { type Db, type Tx, transaction } from '../platform/postgres/pool.ts';
 import type { LookupDeps } from './decisions/by-customer.ts';
 import type { DecisionDeps } from './decisions/decisions.ts';
@@ -20,7 +21,7 @@ import {
   requestCutOff,
   requestPromotion,
 } from './lifecycle/changes.ts';
-import { effectOf, effectSchema } from './lifecycle/effect.ts';
+import { effectOf, effectSchema, UnreachableApprovalError } from './lifecycle/effect.ts';
 import {
   type ModelView,
   modelList,
@@ -52,7 +53,11 @@ const openLookup = (
   });
 };
 
-export type ModelRoutesDeps = DecisionDeps & { readonly config: Config; readonly log: Log };
+export type ModelRoutesDeps = DecisionDeps & {
+  readonly config: Config;
+  readonly log: Log;
+  readonly metrics: Metrics;
+};
 
 /** The routes of credit models. */
 export const modelRoutes =
@@ -163,6 +168,14 @@ const addEffect = (app: Parameters<Routes>[0], { db }: DecisionDeps): void => {
           .max(2_000)
           .optional()
           .describe('Default: the cut-off that the version has, or would get if promoted.'),
+        approvalRate: z.coerce
+          .number()
+          .gt(0)
+          .max(1)
+          .optional()
+          .describe(
+            'Instead of `cutOff`: finds the highest one that approves this share of the recent applications.',
+          ),
       }),
       operationId: 'getModelEffect',
       response: { 200: effectSchema },
@@ -172,7 +185,24 @@ const addEffect = (app: Parameters<Routes>[0], { db }: DecisionDeps): void => {
     async (request) => {
       const { model, version } = request.params;
       await visibleVersion(db, principalOf(request), model, version);
-      return effectOf(db, model, { version, cutOff: request.query.cutOff });
+
+      const { cutOff, approvalRate } = request.query;
+      const refuse = (message: string): never => {
+        throw new Problem('validation-failed', message, {
+          violations: [{ pointer: '/approvalRate', message }],
+        });
+      };
+      if (cutOff !== undefined && approvalRate !== undefined) {
+        refuse('expected either cutOff or approvalRate');
+      }
+
+      return effectOf(db, model, {
+        version,
+        cutOff: approvalRate === undefined ? cutOff : { approvalRate },
+      }).catch((error: unknown) => {
+        if (error instanceof UnreachableApprovalError) refuse(error.message);
+        throw error;
+      });
     },
   );
 };

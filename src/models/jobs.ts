@@ -13,6 +13,7 @@ import { type RetentionDeps, removeExpiredDecisions } from './decisions/retentio
 import { type Catalogue, loadModels } from './definition/registry.ts';
 import { trainKind } from './lifecycle/train.ts';
 import { monitorKind, readMonitoringResult } from './monitoring/monitor.ts';
+import { isRetired, listChampions } from './versions/roles.ts';
 
 const docs = 'docs/data/models.md';
 const input = z.strictObject({
@@ -92,18 +93,17 @@ export const monitorRun: WorkKind<Input, Deps> = {
 };
 
 /**
- * The names of the models to monitor. A registered file is a draft until its first successful training. A file that
- * does not load may declare any model, so all champions are monitored while there is one.
+ * The names of the models to monitor: every champion, with or without its file, and the declared models that are not
+ * retired. A registered file is a draft until its first successful training.
  */
-export const scheduledModels = async (db: Db, { listed, broken }: Catalogue): Promise<string[]> => {
-  const declared = await withoutDrafts(db, trainKind, listed, ({ model }) => model.name);
-  const names = declared.map(({ model }) => model.name);
-  if (broken.length === 0) return names;
-
-  const { rows } = await db.query<{ model: string }>(
-    "SELECT model FROM model_roles WHERE role = 'champion' AND upper_inf(during) ORDER BY model",
-  );
-  return [...new Set([...names, ...rows.map(({ model }) => model)])];
+export const scheduledModels = async (db: Db, { listed }: Catalogue): Promise<string[]> => {
+  const names = new Set((await listChampions(db)).map(({ model }) => model));
+  for (const { model } of await withoutDrafts(db, trainKind, listed, (each) => each.model.name)) {
+    if (!(await isRetired(db, model.name))) {
+      names.add(model.name);
+    }
+  }
+  return [...names];
 };
 
 /** Deletes expired credit decisions daily. */
@@ -117,8 +117,6 @@ export const workOnDecisions = async (deps: RetentionDeps & Pick<RunWorkDeps, 'j
 /** Yields the models that have not been monitored since the last scheduled time. */
 async function* dueMonitoring(deps: Deps): AsyncGenerator<DueRun<Input>> {
   const { db, log, config } = deps;
-  if (!(await hasModelFiles(deps))) return;
-
   const { listed, broken } = await loadModels(config.LASTRO_MODELS, config.LASTRO_HOME);
   for (const { file, error } of broken) log.error({ file }, `model file skipped: ${error}`);
   const models = await scheduledModels(db, { listed, broken });

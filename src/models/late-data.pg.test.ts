@@ -29,28 +29,22 @@ const propose = (name: string, ...options: string[]) =>
   desk.text('new', name, '--from', `c.${name}`, '--target', 'mau', ...options);
 
 describe('the proposed id', () => {
-  test("is the table's declared key with --stable-id", async () => {
+  test("is the table's declared key", async () => {
     await desk.load('c.chave', csvOf(loans), '--key', 'loan');
 
-    expect(await propose('chave', '--stable-id')).toContain('proposta_id is loan ');
+    expect(await propose('chave')).toContain('proposta_id is loan ');
   });
 
   test('is a unique column that is named like one, whatever the declared key', async () => {
     await desk.load('c.ambas', csvOf(loans.map((loan, id) => ({ id, ...loan }))), '--key', 'loan');
 
-    expect(await propose('ambas', '--stable-id')).toContain('proposta_id is id ');
+    expect(await propose('ambas')).toContain('proposta_id is id ');
   });
 
   test('is computed from a declared key of several columns', async () => {
     await desk.load('c.dupla', csvOf(loans), '--key', 'loan,atrasos');
 
-    expect(await propose('dupla', '--stable-id')).toContain('proposta_id is computed from loan, atrasos (');
-  });
-
-  test('has all columns by default, as in earlier releases, and says when that is wrong', async () => {
-    await desk.load('c.final', csvOf(loans), '--key', 'loan');
-
-    expect(await propose('final')).toMatch(/computed from all columns.*\n.*repeat with --stable-id/);
+    expect(await propose('dupla')).toContain('proposta_id is computed from loan, atrasos (');
   });
 
   test('stays when a default arrives late, with its date and loss', async () => {
@@ -60,7 +54,7 @@ describe('the proposed id', () => {
       baixa: loan.mau ? '2026-01-05' : null,
     });
     await desk.load('c.tardia', csvOf(loans.map(withLoss)));
-    await propose('tardia', '--stable-id');
+    await propose('tardia');
     await goLive('tardia');
 
     const late = loans.slice(0, 40).map((loan) => ({ ...loan, mau: 1 }));
@@ -73,7 +67,7 @@ describe('the proposed id', () => {
   test('comes with a warning if only the outcome tells rows apart', async () => {
     await desk.load('c.iguais', csvOf(loans.map(({ vinculo, mau }) => ({ vinculo, mau }))));
 
-    expect(await propose('iguais', '--stable-id')).toContain('will count as new: add an id column');
+    expect(await propose('iguais')).toContain('will count as new: add an id column');
   });
 });
 
@@ -87,7 +81,9 @@ describe('a feed that gets worse', () => {
   const openFindings = async (): Promise<string[]> => {
     const metrics = openMetrics('test');
     openModelMetrics({ db: desk.db, metrics, log: desk.parts.log });
-    const series = (await metrics.metrics()).matchAll(/"fonte",severity="(\w+)",finding="(\w+)".* atrasos/g);
+    const series = (await metrics.metrics()).matchAll(
+      /"fonte",severity="(\w+)",finding="(\w+)".* (atrasos|pedidos)/g,
+    );
     return [...series].map(([, severity, finding]) => `${severity} ${finding}`).sort();
   };
 

@@ -267,12 +267,13 @@ test('exports critical alerts as a metric and queues retraining if monitoring fo
   );
 });
 
-test("only findings about the lake's applications outlast a change of champion", async () => {
+test("only findings about the lake's data outlast a change of champion", async () => {
   const alerts = [
     { name: 'volume', severity: 'critical', title: 'Lake' },
     { name: 'volume', severity: 'critical', title: 'Live', source: 'decisions' },
     { name: 'auc', severity: 'critical', title: 'AUC' },
-    { name: 'drift', severity: 'critical', title: 'Income' },
+    { name: 'quality', severity: 'critical', title: 'Income' },
+    { name: 'drift', severity: 'critical', title: 'Drift' },
   ];
   await desk.db.query('UPDATE model_reports SET number = 2, report = $2 WHERE model = $1', [
     model,

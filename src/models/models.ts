@@ -62,8 +62,9 @@ const modelExample = {
       name: 'drift' as const,
       severity: 'warning' as const,
       month: '2026-12-01',
-      subject: 'pontuacao',
-      words: 'O perfil dos pedidos mudou: PSI 0,19, limite 0,10',
+      subject: 'propostas',
+      variables: ['pontuacao'],
+      words: 'O perfil dos pedidos mudou. Pontuação: PSI 0,19, limite 0,10',
     },
   ],
   figures: [{ month: '2025-11-01', ...figuresExample }],
@@ -99,6 +100,7 @@ export const modelSchema = z
     champion: holder.describe('The version that decides.'),
     challenger: holder.describe('The version that scores beside it.'),
     formerChampion: z.int().optional().describe('The version that a rollback would reinstate, if any.'),
+    retiredAt: instant.optional().describe('Present if the model is retired, and decides nothing.'),
     measuredAt: instant.nullable(),
     pending: z
       .array(
@@ -131,6 +133,7 @@ export const modelListSchema = z
         areaId: z.string(),
         champion: z.int().nullable(),
         challenger: z.int().nullable(),
+        isRetired: z.boolean(),
         alerts: z.int(),
         severity: z
           .enum(['critical', 'warning'])
@@ -150,6 +153,7 @@ export const modelListSchema = z
             areaId: 'CRD01',
             champion: 7,
             challenger: null,
+            isRetired: false,
             alerts: 1,
             severity: 'warning',
             measuredAt: '2026-12-16T09:00:00.000Z',
@@ -259,7 +263,8 @@ export const modelView = async (db: Db, principal: Principal, model: string): Pr
     return held && versionId ? { number: held.number, versionId, since: held.from.toISOString() } : null;
   };
   const champion = holderOf('champion');
-  const shown = champion?.number ?? versions[0]?.number ?? 1;
+  const retirement = history.find((each) => each.role === 'retired' && each.to === null);
+  const shown = champion?.number ?? retirement?.number ?? versions[0]?.number ?? 1;
   const { area, months, approve } = await loadWithCutOff(db, model, shown);
   const warningsAt = async (cutOff: number | undefined) => {
     const warnings = cutOff === undefined ? [] : await cutOffWarnings(db, { model, number: shown }, cutOff);
@@ -281,6 +286,7 @@ export const modelView = async (db: Db, principal: Principal, model: string): Pr
     champion,
     challenger: holderOf('challenger'),
     formerChampion: await formerChampion(db, model, champion?.number),
+    retiredAt: retirement?.from.toISOString(),
     measuredAt: watch?.measuredAt.toISOString() ?? null,
     pending: await Promise.all(pending),
     ...(await warningsAt(approve.from)),
@@ -297,6 +303,7 @@ export const modelList = async (db: Db, principal: Principal): Promise<ModelList
     `SELECT v.model, v.area_id AS "areaId",
        (SELECT number FROM model_roles r WHERE r.model = v.model AND role = 'champion' AND upper_inf(during)) AS champion,
        (SELECT number FROM model_roles r WHERE r.model = v.model AND role = 'challenger' AND upper_inf(during)) AS challenger,
+       EXISTS (SELECT FROM model_roles r WHERE r.model = v.model AND role = 'retired' AND upper_inf(during)) AS "isRetired",
        coalesce(jsonb_array_length(w.report -> 'alerts'), 0) AS alerts,
        CASE WHEN NOT w.report @> '{"measured": false}' THEN w.measured_at END AS "measuredAt",
        CASE WHEN w.report -> 'alerts' @> '[{"severity": "critical"}]' THEN 'critical'
@@ -326,7 +333,10 @@ export const versionsView = async (
       ...verdictJson(verdict),
       objectionWords: verdict.objections.map(objectionWords),
       trainedAt: version.trainedAt.toISOString(),
-      role: held.find((each) => each.number === version.number)?.role ?? null,
+      role:
+        role.options.find((name) =>
+          held.some((each) => each.role === name && each.number === version.number),
+        ) ?? null,
     });
   }
   return { items };

@@ -146,7 +146,7 @@ test('an erasure of a training row ends once the version is unpinned', async () 
   expect(await model('unpin', 'treino', '1', '--reason', 'LGPD-1')).toContain('pins no snapshot');
 });
 
-test("`model new --stable-id` uses a SQL file's key", async () => {
+test("`model new` uses a SQL file's key", async () => {
   await mkdir(join(bank.folder, 'transforms/lc'), { recursive: true });
   await bank.file(
     'transforms/lc/unidos.sql',
@@ -159,7 +159,7 @@ test("`model new --stable-id` uses a SQL file's key", async () => {
   });
 
   const from = ['--from', 'lc.unidos', '--target', 'mau', '--folder', join(bank.folder, 'models')];
-  expect(await model('new', 'unidos', '--stable-id', ...from)).toContain('proposta_id is acordo ');
+  expect(await model('new', 'unidos', ...from)).toContain('proposta_id is acordo ');
 });
 
 test('`model new` says why a table is closed', async () => {

@@ -54,10 +54,11 @@ test('raises a critical alert and asks for retraining once matured loans show a 
   expect(figures.filter(({ real }) => real !== null).at(-1)?.month).toBe('2025-12-01');
   const { rows } = await deps.pool.query(`SELECT tipo FROM mensagens ORDER BY transacao, sequencia`);
   expect(rows.map(({ tipo }) => tipo)).toEqual(['model.trained', 'model.promoted', 'model.alert']);
-  const counts = `SELECT grupo IS NULL AS todos, sum(pessoas) AS pessoas, sum(bons + maus + imaturos) AS contratos
-    FROM gold.monitor_modelos WHERE modelo = 'giro_pj' GROUP BY 1 ORDER BY 1`;
+  const counts = ['gold.monitor_modelos', 'gold.monitor_grupos']
+    .map((table) => `SELECT sum(pessoas), sum(bons + maus + imaturos) FROM ${table} WHERE modelo = 'giro_pj'`)
+    .join(' UNION ALL ');
   const [all, byGroup] = (await Array.fromAsync(lake.engine.query(counts))).flatMap(({ rows: some }) => some);
-  expect(all?.slice(1)).toEqual(byGroup?.slice(1));
+  expect(all).toEqual(byGroup);
   const metrics = openMetrics('test');
   openModelMetrics({ db: deps.pool, metrics, log: silentLog() });
   const watch = await openAlertWatch({ db: deps.pool, metrics });

@@ -17,7 +17,11 @@ beforeAll(async () => {
     .filter((_, at) => at % 20 === 0);
   await desk.load('credito.carteira', `${fiftyEachMonth.join('\n')}\n`);
   await desk.define(
-    portfolioModel('pequeno', { nota: { kind: 'number', bins: [500, 600, 700] } }, { outOfTimeMonths: 1 }),
+    portfolioModel(
+      'pequeno',
+      { nota: { kind: 'number', bins: [500, 600, 700] } },
+      { outOfTimeMonths: 1, defaultsKnownUntil: 'SELECT current_date' },
+    ),
   );
   trained = await desk.model('train', 'pequeno', '--as-of', asOf);
   await desk.model('promote', 'pequeno', '1', '--reason', 'first', '--despite-objections');

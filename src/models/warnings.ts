@@ -4,6 +4,7 @@ import type { DefinitionWarning } from '../platform/cli/definition-warnings.ts';
 import type { Db } from '../platform/postgres/pool.ts';
 import { ignoredFields } from './definition/ignored-fields.ts';
 import type { Catalogue } from './definition/registry.ts';
+import { listChampions } from './versions/roles.ts';
 import { unappliedEdits } from './versions/unapplied-edits.ts';
 
 const warningsInFiles = ({ listed }: Catalogue): DefinitionWarning[] =>
@@ -14,18 +15,8 @@ const warningsInFiles = ({ listed }: Catalogue): DefinitionWarning[] =>
     return [...exports, ...ignoredFields(model)].map((text) => ({ file, text }));
   });
 
-/** No command retires a model, so one counts as retired when it has had no monitoring and no decision for 30 days. */
-const championsSql = `SELECT model, number, coalesce(greatest(
-    lower(during),
-    (SELECT measured_at FROM model_reports m WHERE m.model = r.model),
-    (SELECT data_decisao FROM decisoes_credito WHERE modelo = r.model ORDER BY decisao_id DESC LIMIT 1)
-  ) > now() - INTERVAL '30 days', false) AS "isInUse"
-  FROM model_roles r WHERE role = 'champion' AND upper_inf(during) ORDER BY model`;
-
-type Champion = { readonly model: string; readonly number: number; readonly isInUse: boolean };
-
 export const undeclaredText = (model: string, champion: number): string =>
-  `no file here declares ${model}: version ${champion} still decides, but workers without the file neither monitor nor retrain it; restore the file or, to retire the model, stop its callers`;
+  `no file here declares ${model}: version ${champion} still decides and is monitored, but is not retrained; restore the file, or run \`lastro model retire ${model}\``;
 
 const warningsOfChampions = async (
   db: Db,
@@ -36,13 +27,13 @@ const warningsOfChampions = async (
   const knowsAllModels = (folder !== undefined || listed.length > 0) && broken.length === 0;
 
   const warnings: DefinitionWarning[] = [];
-  for (const { model, number, isInUse } of (await db.query<Champion>(championsSql)).rows) {
+  for (const { model, number } of await listChampions(db)) {
     const declared = listed.find((each) => each.model.name === model);
     const text = declared && (await unappliedEdits(db, declared.model, number));
 
     if (declared && text) {
       warnings.push({ file: declared.file, text });
-    } else if (!declared && knowsAllModels && isInUse) {
+    } else if (!declared && knowsAllModels) {
       warnings.push({
         file: folder ?? 'models',
         text: undeclaredText(model, number),

@@ -122,7 +122,7 @@ export const lakeReason = (remainder: LakeRemainder, lake: Exports): string => {
     source: `it is built from records in ${ref} that have the CPF; keep the CPF as a personal column that declares erase`,
     dropped: `the table was dropped, and its files stay for a restore until ${until}`,
     scored:
-      'it has batch scores of the person; score the batch again without them. If it is a query result with their pseudonym, replace it',
+      'it has batch scores of the person; score the batch again without them, with --replace. If it is a query result with their pseudonym, replace it',
     deleted_rows: `a file still has deleted rows; run \`lastro table compact ${table}\``,
   }[ground];
 };

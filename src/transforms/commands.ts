@@ -192,6 +192,12 @@ export const runCommand = (context: CliContext, names: readonly string[], option
     return withDeps(context, (deps) => runNamed(context, deps, names, options));
   });
 
+/** Refreshes these derived tables and their dependencies, if they are stale, for a command that is about to read them. */
+export const refreshTables = (context: CliContext, tables: readonly string[]): Promise<TableOutcome[]> =>
+  withDeps(context, (deps) =>
+    runAndAnnounce(context, deps, { names: [], upTo: tables, signal: context.signal }),
+  );
+
 export const planCommand = async (
   context: CliContext,
   names: readonly string[],

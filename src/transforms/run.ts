@@ -15,6 +15,8 @@ export type TransformDeps = GraphDeps & RefreshDeps;
 export type RunRequest = {
   /** The tables to refresh. If empty, all are refreshed. */
   readonly names: readonly string[];
+  /** If given, only these tables and their dependencies are refreshed. A table that the graph lacks is skipped. */
+  readonly upTo?: readonly string[];
   /** Builds the requested tables even if they are up to date. */
   readonly rebuild?: boolean | undefined;
   /** If true, failed tables outside `names` are not retried, because a worker has a separate job for each table. */
@@ -60,11 +62,13 @@ export const selectTables = async (
  */
 export const runTransforms = async (
   deps: TransformDeps,
-  { names, rebuild, isWorker = false, signal }: RunRequest,
+  { names, upTo, rebuild, isWorker = false, signal }: RunRequest,
 ): Promise<TableOutcome[]> => {
   const graph = await transformNodes(deps);
-  const { targets, nodes } = await selectTables(deps, graph, names);
-  if (deps.folder !== undefined) {
+  const { targets, nodes } = upTo
+    ? { targets: new Set<TransformNode>(), nodes: upstream(graph, ({ model }) => upTo.includes(model.table)) }
+    : await selectTables(deps, graph, names);
+  if (deps.folder !== undefined && !upTo) {
     await recordFiles(deps.pool, { folder: deps.folder, files: graph.filter(isFile), isWorker: false });
   }
 

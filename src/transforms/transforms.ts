@@ -8,6 +8,7 @@ export {
   recordedRemovals,
   tablesBehind,
 } from './behind.ts';
+export { refreshTables } from './commands.ts';
 export { loadTransforms } from './folder.ts';
 export { type GraphDeps, type LakeNode, lakeGraph, sqlModelOf, tablesOf } from './graph.ts';
 export { definitionsChore, removalNotices } from './removed/chore.ts';

@@ -86,6 +86,8 @@ export const openCreditPortfolio = async (days: PortfolioDays) => {
     ...lake,
     pool: database.pool,
     clock: () => new Date(),
+    // Its tables are loaded, not derived.
+    refreshSources: async () => {},
     jobs: { enqueue: async () => {} },
   };
   const close = async (): Promise<void> => {

@@ -4,6 +4,7 @@ import { vi } from 'vitest';
 import { loadCommands as loadLakeCommands } from '../../src/lake/cli.ts';
 import { register as loadCommands, registerTableChanges } from '../../src/load/cli.ts';
 import { register as modelCommands } from '../../src/models/cli.ts';
+import { register as transformCommands } from '../../src/transforms/cli.ts';
 import { asDelivery } from '../files/delivery.ts';
 import { runCommand } from '../services/builders/command-line.ts';
 import { openDesk } from '../services/builders/desk.ts';
@@ -23,7 +24,9 @@ export const openModelDesk = async ({ portfolio = true } = {}) => {
   const desk = await openDesk({ worker: false });
   const folder = join(desk.home, 'models');
   await mkdir(folder);
-  const env = { LASTRO_HOME: desk.home, LASTRO_MODELS: folder };
+  const transforms = join(desk.home, 'model-transforms');
+  await mkdir(transforms);
+  const env = { LASTRO_HOME: desk.home, LASTRO_MODELS: folder, LASTRO_TRANSFORMS: transforms };
   const run = async (register, args, more = {}) =>
     (await runCommand(register, args, { pool: desk.db, env: { ...env, ...more } })).stdout;
   const load = async (table, csv, ...options) => {
@@ -36,6 +39,8 @@ export const openModelDesk = async ({ portfolio = true } = {}) => {
   return {
     ...desk,
     folder,
+    transforms,
+    transform: (...args) => run(transformCommands, ['transform', ...args]),
     load,
     alter: (...args) => run(tableCommands, ['table', 'alter', ...args]),
     text,

@@ -61,6 +61,8 @@ export const portfolioModel = (
   about: name,
   area: 'CRD01',
   months: 3,
+  // The file has every default that its loans will ever have.
+  defaultsKnownUntil: '2099-12-31',
   applications: `SELECT id AS proposta_id, dia AS data_proposta, id % 2 AS metade, ${columns} FROM credito.carteira`,
   contracts: `SELECT id AS proposta_id, dia AS data_contrato, CASE WHEN ${bad} = 1 THEN dia + 60 END AS data_inadimplencia FROM credito.carteira`,
   variables: Object.fromEntries(
@@ -69,6 +71,7 @@ export const portfolioModel = (
       {
         reason: `Dado ${variable}`,
         source: 'cadastro',
+        ...(variable === 'vencido' && { missing: 'Sem dívida vencida' }),
         ...(typeof fields === 'string' ? { kind: fields } : fields),
       },
     ]),

@@ -67,7 +67,8 @@ export const readOpenApi = async (): Promise<OpenApi> => {
   });
   try {
     // Stub dependencies are enough: only request handlers use them, and none of those handlers runs here.
-    for (const routes of await routeGroups()) await routes({ config: {}, topics: {} })(app);
+    for (const routes of await routeGroups())
+      await routes({ config: {}, topics: {}, metrics: openMetrics('routes') })(app);
     const document: OpenApi = (await app.inject('/openapi.json')).json();
     for (const [name, operation] of Object.entries(operationsOf(document.paths)))
       operation['x-access'] = access.get(name);

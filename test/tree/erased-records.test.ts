@@ -37,7 +37,7 @@ const exempt: Record<string, string[]> = {
     'lake/cluster/work-tables.ts',
     'lake/drafts/tables.ts',
     'lake/sql-models/on-duckdb.ts',
-    'models/batch/score-batch.ts',
+    'models/batch/write-scores.ts',
     'models/monitoring/score-counts.ts',
     'pipelines/transform/changes/change-table.ts',
     'pipelines/quality/quality-tables.ts',

@@ -384,6 +384,14 @@ groups:
           summary: 'A versão {{ $labels.version }} do modelo de crédito {{ $labels.model }} aguarda aprovação'
           description: 'Para ver o efeito: lastro model promote {{ $labels.model }} {{ $labels.version }} --dry-run'
           runbook: docs/runbooks/credit-model-awaits.md
+      - alert: CreditRequestsRefused
+        expr: |
+          sum by (model) (lastro_model_requests{result="refused"}) > 2
+          and sum by (model) (lastro_model_requests{result="refused"}) / sum by (model) (lastro_model_requests) > 0.05
+        labels: { type: application, severity: critical }
+        annotations:
+          summary: 'Pedidos ao modelo de crédito {{ $labels.model }} rejeitados sem decisão em 30 minutos: {{ $value }}'
+          runbook: docs/runbooks/credit-requests-refused.md
       - alert: ReviewsDue
         expr: max(lastro_decision_reviews_due) > 0
         for: 30s

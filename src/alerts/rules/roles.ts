@@ -8,6 +8,7 @@ export const ruleRoles: Readonly<Record<Role, readonly string[]>> = {
   desk: [
     'ApiGone',
     'AuditTouched',
+    'CreditRequestsRefused',
     'DocumentCertificateExpired',
     'DocumentCertificateExpires',
     'FiguresLate',

@@ -10,20 +10,7 @@ import type { QueryResult } from '../queries.ts';
 const dayStartSql = (at: Date, days: number): string =>
   instantSql(`DATE ${quoteText(dayInBrazil(at))} + ${days}`, 'DATE');
 
-const countRows = async ({ connection }: DuckSession, relation: string, where: string): Promise<number> => {
-  const [row] = await allRows(connection, `SELECT count(*) AS linhas FROM ${relation} WHERE ${where}`);
-  return Number(row?.['linhas']);
-};
-
-/** Counts the rows whose `data_proposta` is before the day of `at`. Features as of `at` know what happened after them. */
-export const countEarlierApplications = async (
-  session: DuckSession,
-  { relation, columns }: QueryResult,
-  at: Date,
-): Promise<number> => {
-  const instant = applicationInstantSql(columns);
-  return instant ? countRows(session, relation, `${instant} < ${dayStartSql(at, 0)}`) : 0;
-};
+const orToday = "or pass --at now for today's features";
 
 /**
  * Requires a date, today or earlier, in every row. At any other, a customer would appear to have no arrears.
@@ -37,14 +24,18 @@ export const requireApplicationDates = async (
   const instant = applicationInstantSql(columns);
   if (!instant) {
     throw new ExpectedError(
-      `--at application: expected --from to have a date or timestamp named data_proposta, found ${columns.get('data_proposta') ?? 'no such column'}. Select the application's date AS data_proposta.`,
+      `--from: expected a date or timestamp named data_proposta, found ${columns.get('data_proposta') ?? 'no such column'}. Select the application's date AS data_proposta, ${orToday}.`,
     );
   }
 
-  const unusable = await countRows(session, relation, `coalesce(${instant} >= ${dayStartSql(now, 1)}, true)`);
+  const [row] = await allRows(
+    session.connection,
+    `SELECT count(*) AS linhas FROM ${relation} WHERE coalesce(${instant} >= ${dayStartSql(now, 1)}, true)`,
+  );
+  const unusable = Number(row?.['linhas']);
   if (unusable > 0) {
     throw new ExpectedError(
-      `--at application: data_proposta is null or in the future in ${plainCount(unusable, 'row')}. Correct or exclude them.`,
+      `--from: data_proposta is null or in the future in ${plainCount(unusable, 'row')}. Correct or exclude them, ${orToday}.`,
     );
   }
 };

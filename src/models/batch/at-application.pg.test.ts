@@ -18,6 +18,7 @@ import {
   loadEvents,
   loadReports,
   openFixture,
+  post,
   trainingRows,
 } from '../../../test/models/feature-fixture.ts';
 import { runCommand } from '../../../test/services/builders/command-line.ts';
@@ -37,7 +38,7 @@ const score = (from, ...options) =>
   );
 
 const scoredAtApplication = async (from) => {
-  await score(from, '--at', 'application');
+  await score(from, '--replace');
   const sql = `SELECT pontuacao, valor_nota, valor_atrasos, epoch_ms(pontuado_em)::DOUBLE FROM c.notas ORDER BY proposta_id::INT`;
   const rows = (await Array.fromAsync(deps.engine.query(sql))).flatMap((batch) => batch.rows);
   return rows.map(([score, nota, atrasos, at]) => ({ score, nota, atrasos, at }));
@@ -45,17 +46,21 @@ const scoredAtApplication = async (from) => {
 
 const dated = 'SELECT id, cpf, quando AS data_proposta FROM c.propostas';
 
-test('a batch says which time its features are of, and warns if applications are older', async () => {
-  const now = await score(dated);
-  expect(now.stdout).toContain('features as of now');
-  expect(now.stderr).toMatch(/2400 rows had an earlier data_proposta.*--at application/);
+test("a batch uses each row's date if it has one, and today's features only on request", async () => {
+  expect((await score(dated)).stdout).toContain("features as of each row's data_proposta");
+  expect((await score(dated, '--at', 'now')).stdout).toContain('features as of now');
+  expect((await score('SELECT id, cpf FROM c.propostas')).stdout).toContain('features as of now');
+});
 
-  const then = await score(dated, '--at', 'application');
-  expect([then.stdout, then.stderr]).toEqual([
-    expect.stringContaining("features as of each row's data_proposta"),
-    '',
-  ]);
-  expect((await score('SELECT id, cpf, now() AS data_proposta FROM c.propostas')).stderr).toBe('');
+test('once a feature table has stopped receiving rows, a batch and a request are referred', async () => {
+  const { stdout } = await score(dated, '--at', 'now');
+  expect(stdout).toMatch(/0 approved, 2400 referred.*c\.eventos has no rows after 2025-02-1/s);
+  expect((await score(dated)).stdout).not.toContain('has no rows');
+
+  expect((await post({ customer: customers[0].cpf })).body).toMatchObject({
+    outcome: 'pending',
+    review: { request: expect.stringContaining('A tabela c.eventos não recebe dados desde') },
+  });
 });
 
 test.each([

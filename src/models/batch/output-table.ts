@@ -8,6 +8,7 @@ import {
   type TableDefinition,
 } from '../../lake/lake.ts';
 import { featureNames } from '../definition/features.ts';
+import { allInputs } from '../knock-outs/rules.ts';
 import type { Artefact } from '../training/artefact.ts';
 import type { TrainDeps } from '../training/train-deps.ts';
 import type { CopiedColumn } from './source-rows.ts';
@@ -25,7 +26,7 @@ const columns = [
     name: 'decisao',
     type: 'string',
     required: true,
-    doc: 'aprovada, recusada ou encaminhada (faltam dados, ou há um valor desconhecido)',
+    doc: 'aprovada, recusada ou encaminhada (faltam dados, há um valor desconhecido, ou uma regra encaminha)',
   },
   { name: 'motivos', type: 'string', doc: 'Variáveis que mais tiraram pontos, separadas por vírgula' },
   {
@@ -43,15 +44,16 @@ const columns = [
     type: 'string',
     doc: 'Os motivos como o cliente os lê, separados por ponto e vírgula',
   },
+  { name: 'regras', type: 'string', doc: 'Regras eliminatórias não atendidas, separadas por vírgula' },
 ] as const satisfies TableDefinition['columns'];
 
 /**
  * Returns the output columns in which batch scoring records the feature values behind each score. The lake
  * hides them as personal data, like the variables of a single decision.
  */
-export const evidenceColumns = ({ card, features }: Artefact) =>
-  card.characteristics
-    .filter(({ variable }) => featureNames(features).includes(variable))
+export const evidenceColumns = (artefact: Artefact) =>
+  allInputs(artefact)
+    .filter(({ variable }) => featureNames(artefact.features).includes(variable))
     .map(({ variable, kind }) => ({
       variable,
       column: {

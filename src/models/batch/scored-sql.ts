@@ -1,16 +1,21 @@
 import { quoteText } from '../../platform/duckdb/session.ts';
 import { bestBins, maxReasons, minReasonPoints } from '../decisions/reasons.ts';
 import { lacksKey } from '../features/add-features.ts';
+import { failsAnyRuleSql, failsRuleSql, isKnockedOutSql } from '../knock-outs/rules-sql.ts';
 import { pointsSql } from '../scorecard/score-sql.ts';
 import type { Artefact } from '../training/artefact.ts';
 import { people } from '../training/people.ts';
 import { referralSql } from '../training/referral.ts';
+import type { Scores } from '../training/scores.ts';
+
+/** The column that marks the rows whose features come from a table that had stopped receiving rows. */
+export const lacksFeed = '_sem_carga';
 
 const withColumns = (relation: string, columns: readonly string[]): string =>
   `(SELECT *, ${columns.join(', ')} FROM ${relation})`;
 
 /** Adds each variable's points (`_p0`, `_p1`…), the score and the decision to the applicants. */
-const decidedSql = (artefact: Artefact, score: string): string => {
+const decidedSql = (artefact: Artefact, { score, knockOuts }: Scores): string => {
   const { card, onnx, approve } = artefact;
   const points = bestBins(artefact).map(
     ({ characteristic }, at) => `${pointsSql(characteristic)} AS _p${at}`,
@@ -19,7 +24,8 @@ const decidedSql = (artefact: Artefact, score: string): string => {
   const scored = withColumns(withColumns(people, points), [`${total} AS _pontos`]);
 
   return withColumns(scored, [
-    `CASE WHEN ${lacksKey} OR ${referralSql(artefact, '_pontos')} THEN 'encaminhada'
+    `CASE WHEN ${isKnockedOutSql(knockOuts)} THEN 'recusada'
+      WHEN ${lacksKey} OR ${lacksFeed} OR ${failsAnyRuleSql(knockOuts)} OR ${referralSql(artefact, '_pontos')} THEN 'encaminhada'
       WHEN _pontos >= ${approve.from} THEN 'aprovada' ELSE 'recusada' END AS _decisao`,
   ]);
 };
@@ -33,7 +39,7 @@ const rankedSql = (artefact: Artefact, decided: string): string => {
   // SQL cannot tell what one variable costs in an imported model.
   const isCostly = scales.map((_, at) => (artefact.onnx ? 'false' : `_p${at} <= -${minReasonPoints}`));
   const flagged = withColumns(decided, [
-    `_decisao = 'recusada' AND NOT (${isCostly.join(' OR ')}) AS _sem_motivo`,
+    `_decisao = 'recusada' AND _pontos < ${artefact.approve.from} AND NOT (${isCostly.join(' OR ')}) AS _sem_motivo`,
   ]);
 
   const ranks = scales.map(
@@ -45,12 +51,12 @@ const rankedSql = (artefact: Artefact, decided: string): string => {
 };
 
 /** Builds the SQL relation with each row's score, decision and reasons. The SQL equivalent of `reasonsOf`. */
-export const scoredSql = (artefact: Artefact, score: string): string => {
+export const scoredSql = (artefact: Artefact, scores: Scores): string => {
   const names = artefact.card.characteristics.map(({ variable }) => variable);
   const labels = names.map((name) => artefact.variables[name]?.reason ?? name);
   const size = names.length;
 
-  let relation = rankedSql(artefact, decidedSql(artefact, score));
+  let relation = rankedSql(artefact, decidedSql(artefact, scores));
   const positions: string[] = [];
   for (let place = 0; place < Math.min(maxReasons, size); place++) {
     const left = names.map((_, at) =>
@@ -60,12 +66,22 @@ export const scoredSql = (artefact: Artefact, score: string): string => {
     positions.push(`(_m${place} % ${size} + ${size}) % ${size} + 1`);
   }
 
-  const reasonsSql = (texts: readonly string[], separator: string): string => {
+  const joinedSql = (items: readonly string[], separator: string): string =>
+    `nullif(concat_ws('${separator}', ${['NULL', ...items].join(', ')}), '')`;
+  const reasonsSql = (ofRule: 'field' | 'reason', texts: readonly string[], separator: string): string => {
+    const rules = scores.knockOuts.map(
+      ({ rule, applies }) => `if(${applies}, ${quoteText(rule[ofRule])}, NULL)`,
+    );
     const chosen = positions.map((position) => `[${texts.map(quoteText).join(', ')}][${position}]`);
-    return `nullif(concat_ws('${separator}', ${chosen.join(', ')}), '')`;
+    return joinedSql([...rules, ...chosen], separator);
   };
+
+  const failed = scores.knockOuts.map(
+    (each) => `if(${failsRuleSql(each)}, ${quoteText(each.rule.name)}, NULL)`,
+  );
   return withColumns(relation, [
-    `${reasonsSql(names, ',')} AS _motivos`,
-    `${reasonsSql(labels, '; ')} AS _descricao`,
+    `${reasonsSql('field', names, ',')} AS _motivos`,
+    `${reasonsSql('reason', labels, '; ')} AS _descricao`,
+    `${joinedSql(failed, ',')} AS _regras`,
   ]);
 };

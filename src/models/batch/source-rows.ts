@@ -5,9 +5,9 @@ import { sum } from '../../shared/sum.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { hasIdentifierName } from '../definition/attributes.ts';
 import type { ModelDeclaration } from '../definition/declaration.ts';
+import type { Input } from '../knock-outs/rules.ts';
 import type { QueryResult } from '../queries.ts';
 import { doubleSql } from '../scorecard/score-sql.ts';
-import type { Scorecard } from '../scorecard/scorecard.ts';
 import { readNumeric } from '../scorecard/spelling.ts';
 
 const defaultKey = 'proposta_id';
@@ -50,9 +50,9 @@ export const keyOf = async (
 };
 
 /** Gives a file's titles, such as `VlRenda`, the names that the variables got when such a file was loaded. */
-export const withVariableNames = ({ characteristics }: Scorecard, source: QueryResult): QueryResult => {
+export const withVariableNames = (inputs: readonly Input[], source: QueryResult): QueryResult => {
   const renamed = new Map<string, string>();
-  for (const { variable } of characteristics.filter((each) => !source.columns.has(each.variable))) {
+  for (const { variable } of inputs.filter((each) => !source.columns.has(each.variable))) {
     const title = [...source.columns.keys()].find(
       (name) => titleKey(columnName(name)) === titleKey(variable),
     );
@@ -98,11 +98,11 @@ export const copiedColumns = ({ columns }: QueryResult): CopiedColumn[] =>
  */
 export const withNumbers = async (
   { connection }: DuckSession,
-  { characteristics }: Scorecard,
+  inputs: readonly Input[],
   { relation, columns }: QueryResult,
 ): Promise<string> => {
   const replaced: string[] = [];
-  for (const { variable, kind } of characteristics) {
+  for (const { variable, kind } of inputs) {
     if (kind !== 'number' || columns.get(variable) !== 'VARCHAR') continue;
 
     const name = quoteName(variable);

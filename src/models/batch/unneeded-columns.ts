@@ -1,7 +1,7 @@
 import { parseStatement } from '../../lake/lake.ts';
 import type { DuckSession } from '../../platform/duckdb/session.ts';
+import type { Input } from '../knock-outs/rules.ts';
 import type { QueryResult } from '../queries.ts';
-import type { Scorecard } from '../scorecard/scorecard.ts';
 
 type Omission = {
   readonly mayOmit: (column: string) => boolean;
@@ -15,14 +15,14 @@ const unnamedUse = /\b(natural|columns|rename|(un)?pivot)\b|#\d/i;
 export const unneededColumns = async (
   { connection }: DuckSession,
   sql: string,
-  { characteristics }: Scorecard,
+  inputs: readonly Input[],
   key: string,
 ): Promise<Omission> => {
   const { tables } = await parseStatement(connection, sql, { localFiles: true });
   const hasColumnAliases = tables.some(({ node }) => [node.column_name_alias ?? []].flat().length > 0);
   const isPlain = !hasColumnAliases && !unnamedUse.test(sql);
 
-  const needed = [key, ...characteristics.map(({ variable }) => variable)];
+  const needed = [key, ...inputs.map(({ variable }) => variable)];
   const omitted = new Set<string>();
   return {
     mayOmit: (column) => {

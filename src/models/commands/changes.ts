@@ -1,12 +1,13 @@
 import { type CliContext, withOpened, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/errors.ts';
+import { retireFailures } from '../../platform/jobs/latest-runs.ts';
 import { runOrigin } from '../../platform/jobs/runs.ts';
 import { openCommandOutbox } from '../../platform/messaging/command-outbox.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { readDefinition } from '../definition/registry.ts';
+import { callersOf } from '../gate/callers.ts';
 import { cutOffWarnings } from '../gate/fairness.ts';
 import { judge } from '../gate/objections.ts';
-import { callersOf } from '../lifecycle/callers.ts';
 import {
   type Overruling,
   type Requester,
@@ -17,13 +18,16 @@ import {
   type WantedCutOff,
 } from '../lifecycle/changes.ts';
 import { definitionChangeOf } from '../lifecycle/definition-change.ts';
-import { effectOf } from '../lifecycle/effect.ts';
+import { type ApprovalTarget, effectOf } from '../lifecycle/effect.ts';
+import { trainKind } from '../lifecycle/train.ts';
+import { monitorKind } from '../monitoring/monitor.ts';
 import { objectionLine, objectionText } from '../versions/objection-wording.ts';
-import { currentRoles, formerChampion, promote } from '../versions/roles.ts';
+import { currentRoles, formerChampion, isRetired, promote, retire } from '../versions/roles.ts';
 import { findVersion } from '../versions/versions.ts';
-import { warnOfEdits, warnOfManualCutOff, warnOfStall } from './edits.ts';
+import { warnOfEdits, warnOfManualCutOff } from './edits.ts';
 import { callerLines, definitionLines, effectLines } from './effect-text.ts';
 import { compareWithChampion, cutOffMeaning, showCutOff, statedCutOff } from './gate.ts';
+import { reportIncident } from './incident.ts';
 
 export type ChangeOptions = Overruling & { reason: string; dryRun?: boolean; json?: boolean };
 
@@ -46,7 +50,6 @@ export const promoteCommand = async (
   await compareWithChampion(context, version);
   await warnOfEdits(context, name, version.number);
   await warnOfManualCutOff(context, version);
-  warnOfStall(context, version);
 
   const request = {
     ...requester(options.reason),
@@ -125,16 +128,60 @@ export const rollbackCommand = async (
   );
 };
 
+/** Runs `lastro model retire`, which ends a model's decisions and monitoring. */
+export const retireCommand = async (
+  context: CliContext,
+  name: string,
+  { reason, json }: ChangeOptions,
+): Promise<void> => {
+  const pool = await context.postgres();
+  const champion = await transaction(pool, async (tx) => {
+    const last = await retire(tx, name, requester(reason));
+    if (last === undefined && !(await isRetired(tx, name))) {
+      throw new ExpectedError(`Model ${name} has no champion, so there is nothing to retire.`, 1);
+    }
+
+    for (const kind of [monitorKind, trainKind]) await retireFailures(tx, kind, name);
+    return last;
+  });
+
+  await reportIncident(context, name, []);
+  const text =
+    champion === undefined
+      ? `${name} is already retired`
+      : `${name} is retired: requests get 404, and monitoring has ended; its versions, decisions and open reviews stay\nto undo it: lastro model promote ${name} ${champion} --reason …`;
+  await writeOutput(context, json, { model: name, lastChampion: champion ?? null }, text);
+};
+
+export type CutOffOptions = ChangeOptions & { approval?: number };
+
+const requestedCutOff = (
+  score: WantedCutOff | undefined,
+  approval: number | undefined,
+): WantedCutOff | ApprovalTarget => {
+  if (score !== undefined && approval === undefined) {
+    requireCutOffUnit(score);
+    return score;
+  }
+  if (score === undefined && approval !== undefined) {
+    return { approvalRate: approval };
+  }
+  throw new ExpectedError(
+    'expected either a cut-off, such as 570 or 12.5%, or an approval rate, such as --approval 70%',
+  );
+};
+
 /** Runs `lastro model cut-off`, which changes the champion's cut-off without retraining. */
 export const cutOffCommand = async (
   context: CliContext,
   name: string,
-  wanted: WantedCutOff,
-  { reason, dryRun, json }: ChangeOptions,
+  score: WantedCutOff | undefined,
+  { approval, reason, dryRun, json }: CutOffOptions,
 ): Promise<void> => {
-  requireCutOffUnit(wanted);
+  const cutOffOrRate = requestedCutOff(score, approval);
   const pool = await context.postgres();
-  const effect = await effectOf(pool, name, { cutOff: wanted });
+  const effect = await effectOf(pool, name, { cutOff: cutOffOrRate });
+  const wanted = score ?? effect.after.cutOff;
   const request = { ...requester(reason), definition: await readDefinition(context.config(), name) };
   const status = dryRun
     ? ('dry_run' as const)

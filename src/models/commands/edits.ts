@@ -1,7 +1,6 @@
 import type { CliContext } from '../../platform/cli/context.ts';
-import { loadModels, readDefinition } from '../definition/registry.ts';
+import { isUndeclared, loadModels, readDefinition } from '../definition/registry.ts';
 import { loadWithCutOff } from '../versions/cut-off.ts';
-import { objectionText } from '../versions/objection-wording.ts';
 import { unappliedEdits } from '../versions/unapplied-edits.ts';
 import { loadArtefact, type Version } from '../versions/versions.ts';
 import { undeclaredText } from '../warnings.ts';
@@ -19,21 +18,17 @@ export const warnOfEdits = async (context: CliContext, name: string, number: num
   warn(context, current && (await unappliedEdits(await context.postgres(), current, number)));
 };
 
-/** Warns if no file declares a champion. A file that does not load may declare it. */
+/** Warns if no file declares a champion. */
 export const warnOfMissingFile = async (
   context: CliContext,
   name: string,
   champion: number,
 ): Promise<void> => {
   const { LASTRO_MODELS, LASTRO_HOME } = context.config();
-  const { listed, broken } = await loadModels(LASTRO_MODELS, LASTRO_HOME);
-  if (broken.length === 0 && !listed.some(({ model }) => model.name === name)) {
+  if (isUndeclared(await loadModels(LASTRO_MODELS, LASTRO_HOME), name)) {
     warn(context, undeclaredText(name, champion));
   }
 };
-
-export const warnOfStall = (context: CliContext, { evaluation: { stalledOn } }: Version): void =>
-  warn(context, stalledOn && objectionText({ code: 'stalled', lastDay: stalledOn }));
 
 /** Warns if a version has, or would inherit, another cut-off than its definition states. */
 export const warnOfManualCutOff = async (context: CliContext, { model, number }: Version): Promise<void> => {

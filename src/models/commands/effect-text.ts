@@ -1,8 +1,9 @@
 import { plainCount } from '../../shared/wording/counted.ts';
+import type { Callers } from '../gate/callers.ts';
 import type { AucComparison } from '../gate/comparisons.ts';
-import type { Callers } from '../lifecycle/callers.ts';
 import type { DefinitionChange } from '../lifecycle/definition-change.ts';
 import type { Effect } from '../lifecycle/effect.ts';
+import type { SwapSet } from '../lifecycle/swap-set.ts';
 import { minBacktestDefaults } from '../training/periods.ts';
 import { objectionText } from '../versions/objection-wording.ts';
 import { percent } from './percent.ts';
@@ -17,16 +18,44 @@ const approvalLines = ({ applications, from, to, before, after }: Effect): strin
 
   const sides = before ? [before, after] : [after];
   const change = (text: (side: Effect['after']) => string): string => sides.map(text).join(' → ');
-  const period = from && to ? ` from ${from.slice(0, 7)} to ${to.slice(0, 7)}` : '';
   const predictor = before && before.version !== after.version ? ', each by its own version' : '';
 
   return [
-    `on ${plainCount(applications, 'application')}${period}:`,
+    `on ${plainCount(applications, 'application')}${periodText({ from, to })}:`,
     `  cut-off ${change(({ cutOff }) => String(cutOff))} points`,
     `  approval ${change(({ approvalRate }) => shareText(approvalRate))}`,
     `  predicted defaults ${change(({ defaultRate }) => shareText(defaultRate))} of the approved${predictor}`,
   ];
 };
+
+export const periodText = ({ from, to }: Pick<Effect, 'from' | 'to'>): string =>
+  from && to ? ` from ${from.slice(0, 7)} to ${to.slice(0, 7)}` : '';
+
+const swapLines = (title: string, sample: SwapSet['recent']): string[] => {
+  const line = (label: string, { applications, loans, defaults }: SwapSet['recent']['kept']): string => {
+    const outcomes =
+      loans > 0
+        ? `; ${defaults} of ${plainCount(loans, 'loan')} defaulted (${percent(defaults / loans)})`
+        : '';
+    return `  ${label}: ${plainCount(applications, 'application')}${outcomes}`;
+  };
+  return [
+    `${title}${periodText(sample)}:`,
+    line('lose their approval', sample.swappedOut),
+    line('gain an approval', sample.swappedIn),
+    line('stay approved', sample.kept),
+  ];
+};
+
+const swapSetLines = ({ swapSet }: Effect): string[] =>
+  swapSet
+    ? [
+        ...swapLines('swap set, with the defaults so far, of the applications', swapSet.recent),
+        ...(swapSet.matured
+          ? swapLines('swap set, with the final defaults, of the applications', swapSet.matured)
+          : []),
+      ]
+    : [];
 
 /** Says what a figure of the newest months rests on, if they have too few defaults for its standard error to hold. */
 export const smallSampleLines = (sample: { people: number; bad: number } | null | undefined): string[] => {
@@ -50,7 +79,7 @@ export const comparisonLines = (comparison: AucComparison | null | undefined): s
   ];
 };
 
-const refusalLines = ({ requests, refused, unknown, lastRefusedAt }: Callers): string[] => {
+const refusalLines = ({ requests, refused, unknown, lastRefusedAt, ruleFields }: Callers): string[] => {
   if (requests === 0) {
     return ['there are no requests to check'];
   }
@@ -59,7 +88,7 @@ const refusalLines = ({ requests, refused, unknown, lastRefusedAt }: Callers): s
   const lines: string[] = [];
   if (refused > 0) {
     lines.push(
-      `warning: ${refused} of ${recent} (${percent(refused / requests)}) would be refused with 422, the latest of ${lastRefusedAt}`,
+      `warning: ${refused} of ${recent} (${percent(refused / requests)}) would be refused with 422${ruleFields.length > 0 ? ' or referred' : ''}, the latest of ${lastRefusedAt}`,
     );
   }
   if (unknown > 0) {
@@ -74,7 +103,8 @@ export const callerLines = (callers: Callers | undefined): string[] => {
     return [];
   }
 
-  const { variables, features } = callers;
+  const { features } = callers;
+  const variables = [...callers.variables, ...callers.ruleFields];
   const lines: string[] = [];
   if (variables.length > 0) {
     lines.push(`callers must now send: ${variables.join(', ')}`);
@@ -113,6 +143,7 @@ export const definitionLines = (change: DefinitionChange | undefined): string[] 
 
 export const effectLines = (effect: Effect): string[] => [
   ...approvalLines(effect),
+  ...swapSetLines(effect),
   ...(effect.awaitsMonitoring
     ? ['warning: there are newer applications; to use them, run `lastro model monitor` first']
     : []),

@@ -15,6 +15,11 @@ const decisionLines = (decision: DecisionView): string[] => {
   return [
     `${applicationId}: ${decision.referred ? 'referred' : decision.decision} on ${decidedAt} by version ${version} of ${model}`,
     `  ${score} points; the cut-off is ${cutOff}`,
+    ...(decision.knockOuts ?? []).map(({ rule, field, value, isMissing, action, source }) =>
+      isMissing
+        ? `  rule ${rule} refers: ${field} is missing (${source})`
+        : `  rule ${rule} ${action}s: ${field} is ${value} (${source})`,
+    ),
     ...parts.map(
       ({ reason, value, points, source }) =>
         `  ${String(points).padStart(5)}  ${reason}: ${value ?? 'unknown'} (${source})`,

@@ -3,7 +3,7 @@ import { enoughApplications } from '../monitoring/drift.ts';
 import { minDecisions } from '../monitoring/live-alerts.ts';
 import type { MonitoringResult } from '../monitoring/monitor.ts';
 import { applicationsOf } from '../monitoring/recent-months.ts';
-import type { Drift, Live, MonthFigures, Report } from '../monitoring/report.ts';
+import type { Drift, Live, MonthFigures, Report, RuleFigures } from '../monitoring/report.ts';
 import type { Retraining } from '../monitoring/retraining.ts';
 import { hasTooLittleData } from '../monitoring/too-little-data.ts';
 import { percent } from './percent.ts';
@@ -78,8 +78,14 @@ export const driftLines = (drift: readonly Shift[]): string[] =>
       `  most shifted of ${plainCount(drift.length, 'variable')}: ${each.variable}, ${psiText(each)}${poolingText(each)}`,
   );
 
+const ruleLines = (rules: RuleFigures = []): string[] =>
+  rules.map(
+    ({ rule, action, applies, missing }) =>
+      `  rule ${rule} ${action}s ${percent(applies)}; ${percent(missing)} lack its field`,
+  );
+
 /** The newest months, the newest ones with outcomes, which may be a year older, and those that await late contracts. */
-const lakeLines = ({ figures, drift }: Report): string[] => {
+const lakeLines = ({ figures, drift, knockOuts }: Report): string[] => {
   if (figures.length === 0) return ['lake: no dated applications, and no rows loaded since training'];
 
   const shown = [...figures.filter(({ real }) => real).slice(-newestMonths), ...figures.slice(-newestMonths)];
@@ -91,7 +97,7 @@ const lakeLines = ({ figures, drift }: Report): string[] => {
   const pooled = figures.filter(({ month }) => shifted?.pooledSince && month >= shifted.pooledSince);
   const pooling =
     pooled.length > 0 ? [`  those months have ${plainCount(applicationsOf(pooled), 'application')}`] : [];
-  return [...months, ...driftLines(drift), ...pooling];
+  return [...months, ...driftLines(drift), ...pooling, ...ruleLines(knockOuts)];
 };
 
 const liveLines = (recent: Live['recent'] | undefined): string[] => {
@@ -105,6 +111,7 @@ const liveLines = (recent: Live['recent'] | undefined): string[] => {
   return [
     `${count}, ${approved}, ${percent(referralRate)} referred, ${psiText(recent)}`,
     ...driftLines(drift),
+    ...ruleLines(recent.knockOuts),
   ];
 };
 

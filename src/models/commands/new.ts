@@ -9,6 +9,7 @@ import { ExpectedError } from '../../platform/errors.ts';
 import { writeOutputFile } from '../../platform/io/output-file.ts';
 import { codeOf } from '../../shared/errors.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
+import { isNamedLikeWeight } from '../definition/columns.ts';
 import { type Proposal, type ProposalOptions, proposeModel } from '../definition/propose.ts';
 import { exampleDefinition, exampleVariables, proposedDefinition } from '../definition/scaffold.ts';
 import { openModelDeps } from '../dependencies.ts';
@@ -60,38 +61,40 @@ const propose = async (context: CliContext, options: NewOptions): Promise<Propos
   });
 };
 
-const weightName = /^(sampl(e|ing)_?)?weights?$|^peso(_amostral?)?$/;
-
-const keyLines = ({ id, computedKey }: Proposal, { stableId }: NewOptions): string[] => {
+const keyLines = ({ id, computedKey }: Proposal): string[] => {
   if (!computedKey) {
     return [`proposta_id is ${id} (--id names another column)`];
   }
 
   const { columns, includesOutcome } = computedKey;
   const computed = `no column identifies an application, so proposta_id is computed from ${includesOutcome ? 'all columns' : columns.join(', ')} (--id names one)`;
-  const warning = stableId
-    ? 'some rows differ only in their outcome or dates, so a row whose outcome changes will count as new: add an id column'
-    : 'a row whose outcome changes will count as new: if that can happen, delete the file and repeat with --stable-id';
+  const warning =
+    'some rows differ only in their outcome or dates, so a row whose outcome changes will count as new: add an id column';
   return includesOutcome ? [computed, warning] : [computed];
 };
 
-const describe = (proposal: Proposal, options: NewOptions): string[] => {
+const describe = (proposal: Proposal): string[] => {
   const { rows, defaultRate, weight, variables, skipped, proxies, outcome, codes } = proposal;
   const protectedNames = variables.filter(({ isProtected }) => isProtected).map(({ name }) => name);
   return [
     `${plainCount(rows, 'row')}, ${weight ? 'weighted ' : ''}default rate ${(defaultRate * 100).toFixed(1)} %, ${plainCount(variables.length - protectedNames.length, 'variable')}`,
-    ...keyLines(proposal, options),
+    ...keyLines(proposal),
     ...variables
-      .filter(({ name }) => weightName.test(name))
+      .filter(({ name }) => isNamedLikeWeight(name))
       .map(({ name }) => `if ${name} is a sampling weight, delete the file and repeat with --weight ${name}`),
     ...(outcome.bad.length + outcome.good.length > 2
-      ? [`defaulted: ${outcome.bad.join(', ')}; repaid: ${outcome.good.join(', ')} (--good chooses these)`]
+      ? [`defaulted: ${outcome.bad.join(', ')}; repaid: ${outcome.good.join(', ')}`]
       : []),
     protectedNames.length > 0
       ? `protected attributes, compared but not trained on: ${protectedNames.join(', ')}`
       : 'no protected attribute was recognised by its name: check the variables',
     ...(proxies.length > 0
       ? [`check before use, since they can stand in for a protected attribute: ${proxies.join(', ')}`]
+      : []),
+    ...(proposal.gaps.size > 0
+      ? [
+          `often empty, so \`missing\` lets an application pass without them: ${[...proposal.gaps.keys()].join(', ')}`,
+        ]
       : []),
     ...(codes.length > 0
       ? [`if these numbers are codes, set their kind to 'category': ${codes.join(', ')}`]
@@ -133,7 +136,7 @@ export const newCommand = async (context: CliContext, name: string, options: New
   const shown = (path: string): string =>
     relative('.', path).startsWith('..') ? path : relative('.', path) || '.';
   const lines = [
-    ...(proposal ? describe(proposal, options) : []),
+    ...(proposal ? describe(proposal) : []),
     `wrote ${shown(file)} and an example application, ${shown(request)}`,
     `next: lastro model train ${name}`,
   ];

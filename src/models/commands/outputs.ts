@@ -10,9 +10,8 @@ import { requireReconciled } from '../../platform/journal/command-check.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { installationSecret } from '../../platform/security/installation-secrets.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
-import { type BatchResult, scoreBatch } from '../batch/score-batch.ts';
+import { type BatchRequest, type BatchResult, scoreBatch } from '../batch/score-batch.ts';
 import { openModelDeps } from '../dependencies.ts';
-import type { FeatureTime } from '../features/add-features.ts';
 import { NoChampionError } from '../lifecycle/changes.ts';
 import { completeValidation } from '../lifecycle/train.ts';
 import { lastMonitoredMonth, readMonitoringResult } from '../monitoring/monitor.ts';
@@ -25,7 +24,7 @@ import { warnOfEdits } from './edits.ts';
 import { compareWithChampion } from './gate.ts';
 import { driftLines, psiText } from './monitoring-text.ts';
 
-const versionOrNewest = async (db: Db, name: string, named: string | undefined): Promise<Version> =>
+export const versionOrNewest = async (db: Db, name: string, named: string | undefined): Promise<Version> =>
   findVersion(db, name, named ?? String((await listVersions(db, name))[0]?.number ?? 1));
 
 const reportedVersionText = (name: string, number: number, champion: number | undefined): string => {
@@ -98,7 +97,14 @@ export const reportCommand = async (
   if (!json) context.stderr.write(`${reportedVersionText(name, version.number, champion)}\n`);
 };
 
-export type ScoreOptions = { from: string; table: string; key: string; at?: string; json?: boolean };
+export type ScoreOptions = {
+  from: string;
+  table: string;
+  key: string;
+  at?: string;
+  replace?: boolean;
+  json?: boolean;
+};
 
 /** The query for `--from`. `novas.csv` is also a valid table name, so an existing file comes first. */
 const sourceSql = (from: string): string => {
@@ -109,42 +115,45 @@ const sourceSql = (from: string): string => {
   return isPath ? `SELECT * FROM ${quoteText(from)}` : from;
 };
 
-const readFeatureTime = (at: string | undefined): FeatureTime | undefined => {
-  if (at === undefined || at === 'application') {
+const readFeatureTime = (at: string | undefined): BatchRequest['at'] => {
+  if (at === undefined || at === 'application' || at === 'now') {
     return at;
   }
   if (!z.iso.datetime({ offset: true }).safeParse(at).success) {
     throw new ExpectedError(
-      `--at: expected an instant such as 2026-12-01T09:00:00-03:00, found ${JSON.stringify(at)}. For each row's data_proposta, write --at application.`,
+      `--at: expected an instant such as 2026-12-01T09:00:00-03:00, \`now\` or \`application\`, found ${JSON.stringify(at)}`,
     );
   }
 
   // Reject a future time: the features' aggregation windows would lack rows that have not arrived yet, so
   // customers would appear to have no arrears.
   if (Date.parse(at) > Date.now()) {
-    throw new ExpectedError(`--at: ${at} is in the future; omit it to score as of now`);
+    throw new ExpectedError(`--at: ${at} is in the future; write --at now`);
   }
   return new Date(at);
 };
 
-const featureTimeLines = ({ featuresAt }: BatchResult, at: string | undefined): string[] => {
+const featureLines = ({ featuresAt, stoppedFeeds }: BatchResult, at: string | undefined): string[] => {
   if (featuresAt === null) {
-    return at === 'application' ? ['the version has no features, so --at changes no score'] : [];
+    return at === undefined ? [] : ['the version has no features, so --at changes no score'];
   }
 
-  const time = at === 'application' ? "each row's data_proposta" : (at ?? `now, ${featuresAt}`);
-  return [`features as of ${time}`];
+  const instant = at === undefined || at === 'now' ? `now, ${featuresAt}` : at;
+  return [
+    `features as of ${featuresAt === 'application' ? "each row's data_proposta" : instant}`,
+    ...stoppedFeeds.map(
+      ({ table, lastDay }) =>
+        `${table} has no rows${lastDay ? ` after ${lastDay}` : ''}, so applications that need later ones were referred: load it, and score them again`,
+    ),
+  ];
 };
-
-const hindsightWarning = (applications: number): string =>
-  `warning: ${plainCount(applications, 'row')} had an earlier data_proposta, so the features include what happened after the application. To validate or repeat past decisions, add --at application.`;
 
 /** Runs `lastro model score`, which scores a table, file or query into a lake table. */
 export const scoreCommand = async (
   context: CliContext,
   name: string,
   named: string | undefined,
-  { from, table, key, at, json }: ScoreOptions,
+  { from, table, key, at, replace, json }: ScoreOptions,
 ): Promise<void> => {
   if (!isTableName(table))
     throw new ExpectedError(
@@ -178,22 +187,20 @@ export const scoreCommand = async (
           'hex',
         ),
         at: time,
+        replace,
         signal: context.signal,
       },
     );
-
-    if (at === undefined && counts.earlierApplications > 0) {
-      context.stderr.write(`${hindsightWarning(counts.earlierApplications)}\n`);
-    }
 
     const keyNote =
       counts.key === null
         ? 'the source has no key, so its rows were numbered and its columns copied; --key names one'
         : `proposta_id holds the source's ${counts.key}`;
+    const knockedOut = counts.knockedOut > 0 ? `, ${counts.knockedOut} refused by a knock-out rule` : '';
     const lines = [
-      `${table}: ${plainCount(counts.rows, 'row')} scored by version ${version.number}; ${counts.approved} approved, ${counts.referred} referred for too little data or an unknown value`,
+      `${table}: ${plainCount(counts.rows, 'row')} scored by version ${version.number}; ${counts.approved} approved, ${counts.referred} referred${knockedOut}`,
       ...(counts.key === key ? [] : [keyNote]),
-      ...featureTimeLines(counts, at),
+      ...featureLines(counts, at),
       `scores compared with training: ${psiText(counts)}`,
       ...driftLines(counts.drift),
     ];

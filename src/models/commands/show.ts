@@ -6,20 +6,23 @@ import { plainCount } from '../../shared/wording/counted.ts';
 import { loadModels } from '../definition/registry.ts';
 import { readAucComparison } from '../gate/comparisons.ts';
 import { judge, noticeTexts, type Verdict, verdictJson } from '../gate/objections.ts';
-import { effectOfRequest } from '../lifecycle/effect.ts';
+import { conditionText } from '../knock-outs/wording.ts';
+import { approvalRateAt, effectOfRequest, recentApplications } from '../lifecycle/effect.ts';
 import { readMonitoringResult } from '../monitoring/monitor.ts';
 import { binLabel } from '../scorecard/scorecard.ts';
 import type { Artefact } from '../training/artefact.ts';
+import type { Distribution } from '../training/distribution.ts';
 import type { Evaluation } from '../training/evaluation.ts';
+import { applicationsOf } from '../training/validation.ts';
 import { type ChangeRequest, pendingChanges } from '../versions/approvals.ts';
 import { cutOffHistory } from '../versions/cut-off.ts';
 import { objectionLine, objectionText } from '../versions/objection-wording.ts';
-import { currentRoles, roleHistory } from '../versions/roles.ts';
+import { currentRoles, isRetired, roleHistory } from '../versions/roles.ts';
 import { findVersion, listVersions, loadArtefact, type Version } from '../versions/versions.ts';
 import { modelWarnings } from '../warnings.ts';
 import { calibrationLines, cutOffInterval, intervalLines } from './calibration-text.ts';
 import { warnOfEdits, warnOfMissingFile } from './edits.ts';
-import { comparisonLines, effectLines, indented, smallSampleLines } from './effect-text.ts';
+import { comparisonLines, effectLines, indented, periodText, smallSampleLines } from './effect-text.ts';
 import { cutOffMeaning, showCutOff } from './gate.ts';
 import { percent } from './percent.ts';
 
@@ -81,9 +84,10 @@ const unknownWords = {
 };
 
 const showCard = (
-  { card: { base, characteristics }, onnx }: Artefact,
+  { card: { base, characteristics }, onnx, knockOuts = [] }: Artefact,
   { left, candidates }: Evaluation,
 ): string[] => [
+  ...knockOuts.map((rule) => `  rule ${rule.name} ${rule.action ?? 'refuse'}s if ${conditionText(rule)}`),
   onnx
     ? `  ONNX model, trained on applications until ${onnx.learnedUntil}. Inputs:`
     : `  score: ${base} points, plus one bin of each variable`,
@@ -99,6 +103,22 @@ const showCard = (
     return `  excluded ${variable}${iv === undefined ? '' : ` (IV ${iv.toFixed(3)})`}: ${reason}`;
   }),
 ];
+
+/** The table of cut-offs. Its approval rates are those of the newest applications, if the version has counted any. */
+const cutOffLines = ({ cutOffs, diagnostics }: Evaluation, recent: Distribution): string[] => {
+  const applications = Math.round(applicationsOf(recent.scores));
+  const rows = cutOffs.map(({ score, approvalRate, defaultRate, observedDefaultRate, probability }) => {
+    const approved = applications > 0 ? approvalRateAt(recent, score) : approvalRate;
+    return `    from ${score}${probability === undefined ? '' : ` (PD ${percent(probability)})`}: ${percent(approved)} approved, ${percent(defaultRate)} of them predicted to default${observedDefaultRate === undefined ? '' : `, ${percent(observedDefaultRate)} observed`}`;
+  });
+
+  const loans = diagnostics ? 'the held-out loans of up to six matured months' : 'all held-out loans';
+  const among =
+    applications > 0
+      ? `all ${plainCount(applications, 'application')}${periodText(recent)}`
+      : 'only granted loans';
+  return ['  cut-offs:', ...rows, `    approval counts ${among}; defaults count ${loans}`];
+};
 
 /** Runs `lastro model list`, which lists the declared models with their champions. */
 export const listCommand = async (context: CliContext, { json }: { json?: boolean }): Promise<void> => {
@@ -119,13 +139,15 @@ export const listCommand = async (context: CliContext, { json }: { json?: boolea
       area,
       file,
       ...(await currentRoles(pool, name)),
+      isRetired: await isRetired(pool, name),
       alerts: (await readMonitoringResult(pool, name))?.report.alerts.length ?? 0,
     })),
   );
-  const lines = rows.map(
-    ({ name, about, champion, challenger, alerts }) =>
-      `${name.padEnd(22)} ${champion === undefined ? 'no champion' : `champion ${champion}`}${challenger === undefined ? '' : `, challenger ${challenger}`}${alerts > 0 ? `, ${plainCount(alerts, 'alert')}` : ''}  ${about}`,
-  );
+  const lines = rows.map((row) => {
+    const { name, about, champion, challenger, alerts } = row;
+    const vacancy = row.isRetired ? 'retired' : 'no champion';
+    return `${name.padEnd(22)} ${champion === undefined ? vacancy : `champion ${champion}`}${challenger === undefined ? '' : `, challenger ${challenger}`}${alerts > 0 ? `, ${plainCount(alerts, 'alert')}` : ''}  ${about}`;
+  });
   const text =
     [...lines, ...broken.map(explainBrokenFile)].join('\n') || 'no models: set LASTRO_MODELS to their folder';
   await writeOutput(context, json, [...rows, ...broken], text);
@@ -147,22 +169,12 @@ export const showCommand = async (
     const probabilityInterval = await cutOffInterval(pool, stored);
     const artefact = await loadArtefact(pool, name, version.number);
     const comparison = await readAucComparison(pool, stored, verdict.champion);
-    const cutOffs = version.evaluation.cutOffs.map(
-      ({ score, approvalRate, defaultRate, observedDefaultRate, probability }) =>
-        `    from ${score}${probability === undefined ? '' : ` (PD ${percent(probability)})`}: ${percent(approvalRate)} approved, ${percent(defaultRate)} of them predicted to default${observedDefaultRate === undefined ? '' : `, ${percent(observedDefaultRate)} observed`}`,
-    );
     const text = [
       showVersion(version, verdict),
       `  it ${showCutOff(meaning)}`,
       ...intervalLines(probabilityInterval),
       ...indented(comparisonLines(comparison)),
-      version.evaluation.diagnostics
-        ? '  cut-offs, on up to six matured months and at the current default level:'
-        : '  cut-offs, on all out-of-sample applicants:',
-      ...cutOffs,
-      version.evaluation.approvalAmong === 'applications'
-        ? '    approval counts all applications, also refused ones; defaults count the held-out loans'
-        : '    approval counts only granted loans; for all applications, run `model cut-off` or `model promote` with --dry-run',
+      ...cutOffLines(version.evaluation, await recentApplications(pool, name, version.number)),
       ...showCard(artefact, version.evaluation),
     ];
     return writeOutput(

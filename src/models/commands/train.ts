@@ -1,14 +1,13 @@
 import { z } from 'zod';
 import { type CliContext, withOpened, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/errors.ts';
-import { configuredServiceNow, reportOutcome } from '../../platform/jobs/incidents.ts';
 import { runOrigin } from '../../platform/jobs/runs.ts';
 import { ignoredFields } from '../definition/ignored-fields.ts';
-import { modelNamed } from '../definition/registry.ts';
+import { isUndeclared, modelNamed } from '../definition/registry.ts';
 import { openModelDeps } from '../dependencies.ts';
+import { callersOf } from '../gate/callers.ts';
 import { readAucComparison } from '../gate/comparisons.ts';
 import { judge, verdictJson } from '../gate/objections.ts';
-import { callersOf } from '../lifecycle/callers.ts';
 import { NoChampionError } from '../lifecycle/changes.ts';
 import { reproduceVersion, trainModel } from '../lifecycle/train.ts';
 import { unpinSnapshots } from '../lifecycle/training-snapshots.ts';
@@ -17,12 +16,13 @@ import { isPromotedByGate } from '../monitoring/retraining.ts';
 import { hasTooLittleData } from '../monitoring/too-little-data.ts';
 import type { Objection } from '../versions/objection-wording.ts';
 import { changesBeyondWording } from '../versions/rewording.ts';
-import { currentRoles } from '../versions/roles.ts';
+import { currentRoles, isRetired } from '../versions/roles.ts';
 import { findVersion, listVersions, loadTrained } from '../versions/versions.ts';
 import { cutOffInterval, intervalLines } from './calibration-text.ts';
 import { warnOfEdits, warnOfManualCutOff, warnOfMissingFile } from './edits.ts';
 import { callerLines, comparisonLines, indented } from './effect-text.ts';
 import { cutOffMeaning, showCutOff } from './gate.ts';
+import { reportIncident } from './incident.ts';
 import { monitoringText, nothingMeasured, tooLittleMeasured } from './monitoring-text.ts';
 import { showVersion } from './show.ts';
 
@@ -41,9 +41,13 @@ const awaitsOutcomes = ({ code }: Objection): boolean =>
   ['backtest', 'worse-calibration', 'few-defaults', 'not-better'].includes(code);
 
 const gateAdvice = (objections: readonly Objection[]): string => {
+  const awaitsCallers = ({ code }: Objection): boolean => code === 'callers';
   const remedies = [
-    ...(objections.every(awaitsOutcomes) ? [] : ['correct the definition']),
+    ...(objections.every((each) => awaitsOutcomes(each) || awaitsCallers(each))
+      ? []
+      : ['correct the definition']),
     ...(objections.some(awaitsOutcomes) ? ['train again when another month of loans has matured'] : []),
+    ...(objections.some(awaitsCallers) ? ['wait for its callers'] : []),
   ];
   return `it did not pass the gate: ${remedies.join(' and ')}, or promote it with --overrule and the id in brackets`;
 };
@@ -99,9 +103,6 @@ export const trainCommand = async (
         `  version ${other} ${showCutOff(await cutOffMeaning(deps.pool, name, other))}`,
         ...indented(callerLines(callers)),
       );
-    }
-    if (isAutomatic && role === 'challenger' && callers?.refused) {
-      lines.push('it was not promoted automatically, because it would refuse those requests');
     }
 
     await writeOutput(
@@ -160,11 +161,16 @@ export const monitorCommand = async (
 ): Promise<void> => {
   requireDay(asOf);
   await withOpened(openModelDeps(context), async (deps) => {
-    const watch = await monitorModel(deps, name, { asOf, signal: context.signal });
+    const lacksDefinition = isUndeclared(deps.catalogue, name);
+    const watch = await monitorModel(deps, name, { asOf, lacksDefinition, signal: context.signal });
     if (!watch) {
+      const hasRetired = await isRetired(deps.pool, name);
       // Throws for a misspelt name.
-      modelNamed(deps.catalogue, name);
-      await writeOutput(context, json, null, `${name}: there is no champion to monitor`);
+      if (!hasRetired) modelNamed(deps.catalogue, name);
+      const why = hasRetired
+        ? 'it is retired, so there is nothing to monitor'
+        : 'there is no champion to monitor';
+      await writeOutput(context, json, null, `${name}: ${why}`);
       if (check) throw new NoChampionError(name);
       return;
     }
@@ -182,14 +188,7 @@ export const monitorCommand = async (
     const { alerts, measured } = watch.report;
     const critical = alerts.filter(({ severity }) => severity === 'critical').map((alert) => alert.words);
     if (isStored) {
-      await reportOutcome(
-        {
-          serviceNow: configuredServiceNow(context.config()),
-          notice: (message) => void context.stderr.write(`${message}\n`),
-        },
-        { id: `lastro:model:${name}`, part: 'Lastro models', title: `Credit model ${name} needs attention` },
-        { error: critical.length > 0 ? critical.join('; ') : undefined, docs: 'docs/data/models.md' },
-      );
+      await reportIncident(context, name, critical);
     } else {
       context.stderr.write(
         `The stored report of ${name} is about a later day, so it and its alerts stay as they are.\n`,

@@ -2,9 +2,8 @@ import { z } from 'zod';
 import { type FieldViolation, Problem } from '../../platform/http/problem.ts';
 import { storableText } from '../../platform/http/text-schema.ts';
 import { readNumber } from '../../shared/written/number.ts';
+import { allInputs, type Ruled, readInputs } from '../knock-outs/rules.ts';
 import type { Person } from '../scorecard/scorecard.ts';
-import { readPerson } from '../scorecard/spelling.ts';
-import type { Artefact } from '../training/artefact.ts';
 
 const value = z.union([storableText(200), z.number(), z.boolean(), z.null()]);
 
@@ -26,7 +25,7 @@ export const applicationSchema = z
       .record(z.string().max(100), value)
       .default({})
       .describe(
-        'Every variable of the champion that is not computed for `customer`, null if unknown. The values of other variables are not stored.',
+        'Every variable of the champion that is not computed for `customer`, and every field of its knock-out rules; null if unknown. The values of other variables are not stored.',
       ),
   })
   .meta({
@@ -44,13 +43,14 @@ export type Application = z.output<typeof applicationSchema>;
 
 /**
  * Returns the variables that a version uses, with categories spelled as in its training data. Other variables
- * are dropped.
+ * are dropped. A field that only a knock-out rule tests may be omitted, which refers the application.
  * @throws Problem if a variable is omitted (an unknown value must be sent as null) or a numeric one is not a
  * number
  */
-export const readVariables = ({ card }: Pick<Artefact, 'card'>, variables: Person): Person => {
-  const person = readPerson(card, variables);
-  const violations = card.characteristics.flatMap(({ variable, kind }): FieldViolation[] => {
+export const readVariables = (version: Ruled, variables: Person): Person => {
+  const person = readInputs(version, variables);
+  const read = allInputs(version).filter(({ variable }) => Object.hasOwn(person, variable));
+  const violations = read.flatMap(({ variable, kind }): FieldViolation[] => {
     const given = variables[variable];
     const pointer = `/variables/${variable}`;
     if (given === undefined) return [{ pointer, message: 'required; send null if the value is unknown' }];

@@ -33,9 +33,9 @@ export const withFeatures = async (
   artefact: Artefact,
   { customer, variables }: Pick<Application, 'customer' | 'variables'>,
   at: Date,
-): Promise<{ variables: Person; snapshots: LookedUp['snapshots'] | null }> => {
+): Promise<Pick<LookedUp, 'stopped'> & { variables: Person; snapshots: LookedUp['snapshots'] | null }> => {
   const [first] = artefact.features ?? [];
-  if (customer === undefined || !first) return { variables, snapshots: null };
+  if (customer === undefined || !first) return { variables, snapshots: null, stopped: [] };
   const { keyType = 'cpf' } = first;
   const key = keyType === 'id' ? customer : readDocument(customer, keyType);
   if (key === undefined)
@@ -49,8 +49,8 @@ export const withFeatures = async (
       })),
     );
   try {
-    const { values, snapshots } = await (await deps.features()).valuesOf(artefact, key, at);
-    return { variables: { ...variables, ...values }, snapshots };
+    const { values, ...read } = await (await deps.features()).valuesOf(artefact, key, at);
+    return { variables: { ...variables, ...values }, ...read };
   } catch (error) {
     if (!(error instanceof ExpectedError)) throw error;
     // Do not pass on the SQL engine's message, because it may quote a data value.
@@ -67,7 +67,7 @@ const without = (decision: DecisionView, hidden: readonly string[]): DecisionVie
     isHidden(item) ? { ...item, value: null } : item;
   let { explanation } = decision;
   const reasons = decision.reasons.map((each) => {
-    if (!isHidden(each)) return each;
+    if (!isHidden(each) || each.rule !== undefined) return each;
     const text = `Pesou a informação sobre “${decision.parts.find(({ variable }) => variable === each.variable)?.reason}”.`;
     explanation = explanation.replace(each.text, () => text);
     return { ...each, text };
@@ -76,6 +76,9 @@ const without = (decision: DecisionView, hidden: readonly string[]): DecisionVie
     ...decision,
     parts: decision.parts.map(blank),
     unknown: decision.unknown.map(blank),
+    knockOuts: decision.knockOuts?.map((each) =>
+      hidden.includes(each.field) ? { ...each, value: null } : each,
+    ),
     outOfRange: decision.outOfRange?.filter((each) => !isHidden(each)),
     reasons,
     explanation,

@@ -10,17 +10,20 @@ import type { Application } from './application.ts';
 const drawOf = (model: string, applicationId: string): number =>
   createHash('sha256').update(`${model} ${applicationId}`).digest().readUIntBE(0, 6) / 2 ** 48;
 
-/** Decides one application from the score that a model version gave it. */
+/**
+ * Decides one application from the score that a model version gave it.
+ * @param isBarred true if it is referred or knocked out, so that neither its score nor exploration approves it
+ */
 export const decide = (
   { model, calibration, approve }: Artefact,
   { applicationId, amountCents }: Pick<Application, 'applicationId' | 'amountCents'>,
   score: number,
-  isReferred = false,
+  isBarred = false,
 ) => {
-  const passes = !isReferred && score >= approve.from;
+  const passes = !isBarred && score >= approve.from;
   const { explore = 0, exploreUpToCents } = approve;
   const isSmall = exploreUpToCents === undefined || (amountCents !== null && amountCents <= exploreUpToCents);
-  const propensity = passes ? 1 : isSmall && !isReferred ? explore : 0;
+  const propensity = passes ? 1 : isSmall && !isBarred ? explore : 0;
   const isApproved = passes || drawOf(model, applicationId) < propensity;
   return {
     isApproved,

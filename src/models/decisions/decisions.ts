@@ -7,8 +7,11 @@ import type { OutboxDeps } from '../../platform/messaging/outbox.ts';
 import { type Db, prepared, transaction } from '../../platform/postgres/pool.ts';
 import type { PersonIds } from '../../platform/privacy/person-ids.ts';
 import { newId } from '../../shared/ids.ts';
+import { dayWords } from '../../shared/wording/formats.ts';
 import { featureNames } from '../definition/features.ts';
 import { notifyArea } from '../events.ts';
+import type { FeedEnd } from '../features/feed-end.ts';
+import { failedRules, isKnockedOut } from '../knock-outs/rules.ts';
 import { scoreByOnnx, withUsualValues } from '../scorecard/onnx.ts';
 import { type Person, type Scored, scoreOf } from '../scorecard/scorecard.ts';
 import type { Artefact } from '../training/artefact.ts';
@@ -119,9 +122,30 @@ const championOf = async (db: Db, principal: Principal, model: string) => {
   if (roles.champion === undefined || !artefact || !mayUseArea(principal, artefact.area))
     throw new Problem(
       'not-found',
-      `Model ${model} does not exist, has no champion, or belongs to another area.`,
+      `Model ${model} does not exist, has no champion, is retired, or belongs to another area.`,
     );
   return { artefact, number: roles.champion, challenger: roles.challenger };
+};
+
+const stoppedFeedWords = ({ table, lastDay }: FeedEnd): string =>
+  lastDay === null
+    ? `A tabela ${table} está vazia.`
+    : `A tabela ${table} não recebe dados desde ${dayWords(lastDay)}.`;
+
+/** What keeps an application from being decided by its score. `referral` says why, for the person who reviews it. */
+const obstaclesTo = (
+  artefact: Artefact,
+  variables: Person,
+  { score, stopped }: { score: number; stopped: readonly FeedEnd[] },
+): { isBarred: boolean; referral: string | null } => {
+  const failures = failedRules(artefact, variables);
+  if (isKnockedOut(failures)) {
+    return { isBarred: true, referral: null };
+  }
+
+  const isReferred = failures.length + stopped.length > 0 || needsReferral(artefact, variables, score);
+  const causes = [referralCause(artefact, variables), ...stopped.map(stoppedFeedWords)];
+  return { isBarred: isReferred, referral: isReferred ? causes.join(' ') : null };
 };
 
 /**
@@ -144,13 +168,13 @@ export const decideApplication = async (
   const answered = key && (await previousResponse(db, key, at));
   if (answered) return { ...answered, replayed: true };
   const { artefact, number, challenger } = await championOf(db, principal, model);
-  const { variables: known, snapshots } = await withFeatures(deps, artefact, application, at);
+  const { variables: known, snapshots, stopped } = await withFeatures(deps, artefact, application, at);
   const variables = readVariables(artefact, known);
   const scored = await scorePerson(artefact, variables);
   const { score } = scored;
-  const referred = needsReferral(artefact, variables);
-  const { isApproved, isExplored, propensity, probability } = decide(artefact, application, score, referred);
-  const review = referred ? newReview(at, referralCause(artefact, variables)) : null;
+  const { isBarred, referral } = obstaclesTo(artefact, variables, { score, stopped });
+  const { isApproved, isExplored, propensity, probability } = decide(artefact, application, score, isBarred);
+  const review = referral === null ? null : newReview(at, referral);
   const shadow =
     challenger === undefined
       ? null
@@ -169,7 +193,7 @@ export const decideApplication = async (
     amountCents: application.amountCents,
     variables,
     snapshots,
-    referred,
+    referred: review !== null,
     cutOff: artefact.approve.from,
     review,
   };

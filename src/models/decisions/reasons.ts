@@ -1,3 +1,4 @@
+import { type Failure, failedRules } from '../knock-outs/rules.ts';
 import {
   binOf,
   type Characteristic,
@@ -19,8 +20,8 @@ export const maxReasons = 4;
  */
 export const minReasonPoints = 5;
 
-/** A variable that lowered the score. `text` explains it to the applicant, in Portuguese. */
-export type Reason = Part & { readonly text: string };
+/** A variable that lowered the score, or the field of a knock-out `rule`. `text` explains it to the applicant, in Portuguese. */
+export type Reason = Part & { readonly text: string; readonly rule?: string };
 
 type Wording = Artefact['variables'][string];
 
@@ -119,6 +120,12 @@ export const reasonsOf = (
   });
 };
 
+/** The reasons of the rules that apply. They cost no points. */
+export const ruleReasons = (failures: readonly Failure[]): Reason[] =>
+  failures
+    .filter(({ isMissing }) => !isMissing)
+    .map(({ rule }) => ({ variable: rule.field, points: 0, text: rule.reason, rule: rule.name }));
+
 export type Outcome = 'approved' | 'refused' | 'pending';
 
 type Course = {
@@ -146,9 +153,13 @@ export const explain = (course: Course, reasons: readonly Reason[], referralCaus
 };
 
 /** Says in Portuguese why an application was referred. */
-export const referralCause = (artefact: Pick<Artefact, 'card' | 'variables'>, person: Person): string => {
-  const sentences = unknownValues(artefact, person)
+export const referralCause = (
+  artefact: Pick<Artefact, 'card' | 'variables' | 'knockOuts'>,
+  person: Person,
+): string => {
+  const byRules = ruleReasons(failedRules(artefact, person)).map(({ text }) => text);
+  const unknown = unknownValues(artefact, person)
     .filter(({ value, treatment }) => value !== null && treatment === 'refer')
     .map(({ variable }) => unrecognised(artefact.variables[variable]?.reason ?? variable));
-  return sentences.join(' ') || lacksData;
+  return [...byRules, ...unknown].join(' ') || lacksData;
 };

@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { idempotencyHeader } from '../../platform/http/idempotency.ts';
 import { principalOf, type Routes } from '../../platform/http/server.ts';
 import { storableText } from '../../platform/http/text-schema.ts';
+import type { GaugeDeps } from '../../platform/postgres/queried-gauge.ts';
 import { modelParams, operation, words } from '../route-schemas.ts';
 import { applicationSchema } from './application.ts';
 import { type LookupDeps, withholdUnreadable } from './by-customer.ts';
@@ -14,6 +15,7 @@ import {
   findDecision,
   listDecisions,
 } from './decisions.ts';
+import { countRequests } from './refused-requests.ts';
 import { answerReview, requestReview } from './review.ts';
 import { type DecisionView, decisionPageSchema, decisionSchema } from './view.ts';
 
@@ -39,20 +41,23 @@ const shownPage = async (deps: RouteDeps, found: Promise<DecisionPage>): Promise
 };
 
 /** Adds the routes that make and read credit decisions. */
-export const addDecisions = (app: Parameters<Routes>[0], deps: RouteDeps): void => {
+export const addDecisions = (app: Parameters<Routes>[0], deps: RouteDeps & GaugeDeps): void => {
   app.post(
     '/v1/models/:model/decisions',
-    operation('models:decide', {
-      params: modelParams,
-      body: applicationSchema,
-      response: { 201: decisionSchema },
-      operationId: 'decideCredit',
-      creates: true,
-      problems: ['conflict'],
-      summary: 'Decide a credit application',
-      description:
-        'The evidence is stored before the response. With `Idempotency-Key`, the same body within 24 hours returns the first response.',
-    }),
+    {
+      onResponse: countRequests(deps),
+      ...operation('models:decide', {
+        params: modelParams,
+        body: applicationSchema,
+        response: { 201: decisionSchema },
+        operationId: 'decideCredit',
+        creates: true,
+        problems: ['conflict'],
+        summary: 'Decide a credit application',
+        description:
+          'The evidence is stored before the response. With `Idempotency-Key`, the same body within 24 hours returns the first response.',
+      }),
+    },
     async (request, reply) => {
       const { body, location, replayed } = await decideApplication(deps, callerOf(request), {
         model: request.params.model,

@@ -1,8 +1,9 @@
 import { z } from 'zod';
+import { failedRules } from '../knock-outs/rules.ts';
 import type { Person, Scored } from '../scorecard/scorecard.ts';
 import type { Artefact } from '../training/artefact.ts';
 import { outOfRangeValues, unknownValues } from '../training/referral.ts';
-import { explain, outcomeOf, reasonsOf, referralCause } from './reasons.ts';
+import { explain, outcomeOf, reasonsOf, referralCause, ruleReasons } from './reasons.ts';
 
 const instant = z.string().describe('RFC 3339, UTC.');
 
@@ -17,6 +18,7 @@ const decisionExample = {
   outcome: 'refused' as const,
   unknown: [],
   outOfRange: [],
+  knockOuts: [],
   snapshots: null,
   reasons: [
     {
@@ -73,6 +75,24 @@ export const decisionSchema = z
       .array(z.object({ variable: z.string(), value: z.number() }))
       .optional()
       .describe("Numbers that lie beyond the training range by more than that range's width."),
+    knockOuts: z
+      .array(
+        z.object({
+          rule: z.string(),
+          field: z.string(),
+          value,
+          isMissing: z
+            .boolean()
+            .describe('True if the rule could not be tested, which refers the application.'),
+          action: z.enum(['refuse', 'refer']),
+          reason: z.string().describe('For the customer, if the rule applies.'),
+          source: z.string(),
+        }),
+      )
+      .optional()
+      .describe(
+        'The knock-out rules that the application did not pass. One that refuses overrides any referral.',
+      ),
     snapshots: z
       .record(z.string(), z.string())
       .nullable()
@@ -86,14 +106,16 @@ export const decisionSchema = z
         'Features whose values are shown as null, because the area may no longer read their table or column.',
       ),
     reasons: z
-      .array(z.object({ variable: z.string(), points: z.int(), text: z.string() }))
+      .array(
+        z.object({ variable: z.string(), points: z.int(), text: z.string(), rule: z.string().optional() }),
+      )
       .describe(
-        'At most four variables that cost five points or more, each with a sentence for the customer. A refusal without any names those furthest from their best bin.',
+        'The knock-out rules that apply, and then at most four variables that cost five points or more, each with a sentence for the customer. A refusal for the score without any names those furthest from their best bin.',
       ),
     referred: z
       .boolean()
       .describe(
-        'The application has too little data, or an unknown value, and is left to a person. `decision` is `refused`, and `review` is open.',
+        'The application has too little data or an unknown value, or a rule refers it, so it is left to a person. `decision` is `refused`, and `review` is open.',
       ),
     explored: z
       .boolean()
@@ -180,12 +202,20 @@ export const decisionView = (
   { parts }: Pick<Scored, 'parts'>,
 ): DecisionView => {
   const course = { isApproved, isReferred: kept.referred, reviewed: kept.review?.outcome ?? null };
-  const reasons = reasonsOf(artefact, variables, parts, { isRefused: !isApproved && !kept.referred });
+  const cutOff = kept.cutOff ?? artefact.approve.from;
+  const isLow = kept.score < cutOff;
+  const failures = failedRules(artefact, variables);
+  const byRules = ruleReasons(failures);
+  const reasons = [
+    ...byRules,
+    ...reasonsOf(artefact, variables, parts, { isRefused: !isApproved && !kept.referred && isLow }),
+  ];
+
   return {
     ...kept,
     decidedAt: decidedAt.toISOString(),
     decision: isApproved ? 'approved' : 'refused',
-    cutOff: kept.cutOff ?? artefact.approve.from,
+    cutOff,
     parts: parts
       .toSorted((one, next) => one.points - next.points)
       .map(({ variable, points }) => ({
@@ -198,7 +228,17 @@ export const decisionView = (
     outcome: outcomeOf(course),
     unknown: unknownValues(artefact, variables),
     outOfRange: outOfRangeValues(artefact, variables),
+    knockOuts: failures.map(({ rule: { name, field, reason, source }, isMissing, action }) => ({
+      rule: name,
+      field,
+      value: variables[field] ?? null,
+      isMissing,
+      action,
+      reason,
+      source,
+    })),
     reasons,
-    explanation: explain(course, reasons, referralCause(artefact, variables)),
+    // A score that passes is no reason for a refusal.
+    explanation: explain(course, isLow ? reasons : byRules, referralCause(artefact, variables)),
   };
 };

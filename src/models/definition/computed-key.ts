@@ -1,5 +1,5 @@
 // The key of a table in which no single column identifies a row. Monitoring takes a row with a new key for a new
-// application, so where outcomes arrive late, the key must not depend on them.
+// application, and outcomes arrive late, so the key must not depend on them.
 
 import { allRows, type DuckSession, quoteName } from '../../platform/duckdb/session.ts';
 import { currentAlgorithm } from '../scorecard/algorithm.ts';
@@ -25,8 +25,6 @@ type KeyOptions = {
   readonly variables: readonly { readonly name: string; readonly kind: VariableKind }[];
   /** SQL for whether a row defaulted. */
   readonly isBad: string;
-  /** Whether to leave out the outcome. */
-  readonly stableId?: boolean | undefined;
 };
 
 const listSql = (names: readonly string[]): string => names.map(quoteName).join(', ');
@@ -60,7 +58,7 @@ const findLeaks = async (
   return card.characteristics.filter(mayLeak).map(({ variable }) => variable);
 };
 
-/** Keys the rows by the table's declared key, or else by all columns, or those that say nothing of the outcome. */
+/** Keys the rows by the table's declared key, or else by the columns that say nothing of the outcome. */
 export const computeKey = async (
   session: DuckSession,
   relation: string,
@@ -75,10 +73,6 @@ export const computeKey = async (
 
   if (declaredKey.length > 0 && (await tellsRowsApart(declaredKey))) {
     return keyFrom(declaredKey, names);
-  }
-
-  if (!options.stableId) {
-    return keyFrom(names, names);
   }
 
   const changing = [...later, ...(await findLeaks(session, relation, options))];

@@ -3,6 +3,7 @@
 import { quoteName } from '../../platform/duckdb/session.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import type { Columns, QueryResult } from '../queries.ts';
+import type { Granting } from './granted.ts';
 
 export type ProposedContracts = {
   /** The select-list items of the query, after the key. */
@@ -36,14 +37,15 @@ export const suggestContracts = (
 };
 
 /**
- * Proposes the query for a target that holds the days of default. Without `data_contrato`, each approved application is
- * a contract of its own day. `isBad` is SQL for whether a row defaulted, and null unless its outcome had matured by the
- * table's last day, since the table may be older than today.
+ * Proposes the query for a target that holds the days of default. Without a day of the contract, each granted application
+ * is a contract of its own day. `isBad` is SQL for whether a row defaulted, and null unless its outcome had matured by the
+ * day of the newest default.
  * @throws ExpectedError if the applications have no date
  */
 export const contractsFromDefaultDates = (
   { relation, columns }: QueryResult,
   { target, date, months }: { target: string; date: string | undefined; months: number },
+  granting: Granting,
 ): { contracts: ProposedContracts; isBad: string } => {
   if (date === undefined) {
     throw new ExpectedError(
@@ -51,9 +53,8 @@ export const contractsFromDefaultDates = (
     );
   }
 
-  const signedOn = quoteName(columns.has('data_contrato') ? 'data_contrato' : date);
-  const needsApproval = !columns.has('data_contrato') && columns.has('aprovada');
-  const where = `${signedOn} IS NOT NULL${needsApproval ? ' AND aprovada' : ''}`;
+  const signedOn = quoteName(granting.signedOn ?? date);
+  const where = [...new Set([`${signedOn} IS NOT NULL`, ...granting.conditions])].join(' AND ');
   const selected = [
     `${signedOn} AS data_contrato`,
     `${quoteName(target)} AS data_inadimplencia`,
@@ -61,8 +62,8 @@ export const contractsFromDefaultDates = (
   ];
 
   const end = `${signedOn}::DATE + INTERVAL ${months} MONTH`;
-  const days = `greatest(${signedOn}::DATE, ${quoteName(target)}::DATE)`;
-  const lastDay = `least(current_date, (SELECT max(${days}) FROM ${relation}))`;
-  const isBad = `CASE WHEN ${where} AND ${end} <= ${lastDay} THEN coalesce(${quoteName(target)}::DATE <= ${end}, false) END`;
+  const day = `${quoteName(target)}::DATE`;
+  const lastDay = `(SELECT max(${day}) FROM ${relation} WHERE ${day} <= current_date)`;
+  const isBad = `CASE WHEN ${where} AND ${end} <= ${lastDay} THEN coalesce(${day} <= ${end}, false) END`;
   return { contracts: { selected, where }, isBad };
 };

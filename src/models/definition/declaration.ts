@@ -41,8 +41,9 @@ const variable = z.strictObject({
   /** The data source, such as `cadastro` or `bureau`. Customers may ask which data were used and where they came from. */
   source: text,
   /**
-   * Why the value can be missing. Required if applicants without a value default far more often than others,
-   * because that pattern also appears when a field is emptied after a loan defaults, which leaks the outcome.
+   * Why the value can be missing. Without it, an approval that lacks the value is referred if the variable's worst bin
+   * would refuse it. Required if applicants without a value default far more often than others, because that pattern
+   * also appears when a field is emptied after a loan defaults, which leaks the outcome.
    */
   missing: text.optional(),
   /**
@@ -53,6 +54,27 @@ const variable = z.strictObject({
   protected: z.boolean().optional(),
   /** Why the variable may be used although it looks protected, leaked or like an identifier. It appears in the validation report. */
   justification: text.optional(),
+});
+
+const listedValues = z
+  .array(z.union([text, z.number(), z.boolean()]))
+  .min(1)
+  .max(1_000);
+
+const knockOut = z.strictObject({
+  /** The column of `applications`, or the feature, that the rule tests. It need not be a variable. */
+  field: name,
+  /** The rule applies to a number that is less than `below`, or greater than `above`. */
+  below: z.number().optional(),
+  above: z.number().optional(),
+  /** Instead of limits: the rule applies to the values of `in`, or to all but those of `notIn`. */
+  in: listedValues.optional(),
+  notIn: listedValues.optional(),
+  /** Whether the rule refuses the application (default), or refers it to a person. */
+  action: z.enum(['refuse', 'refer']).optional(),
+  /** The sentence that the customer reads: `É preciso ter 18 anos ou mais.` */
+  reason: text,
+  source: text,
 });
 
 /** A credit model's definition; see `docs/reference/models.md`. Types are erased before a file runs, so this schema validates it. */
@@ -75,6 +97,18 @@ export const declarationSchema = z.strictObject({
    * `data_proposta` are optional.
    */
   contracts: text.optional(),
+  /**
+   * With `contracts`: the day to which defaults are known, or a SQL query that returns it. Loans mature only up to that
+   * day. Default: the newest `data_inadimplencia`.
+   */
+  defaultsKnownUntil: z
+    .string()
+    .trim()
+    .refine(
+      (given) => z.iso.date().safeParse(given).success || /\b(select|from)\b/i.test(given),
+      'expected a day such as 2026-12-31, or a query that returns one',
+    )
+    .optional(),
   /** The column of `applications` with each row's sampling weight: the number of applications that it stands for. */
   weight: name.optional(),
   /** Results of `defineFeatures`. Their values are joined to each application as they were known at `data_proposta`. */
@@ -91,6 +125,10 @@ export const declarationSchema = z.strictObject({
   variables: z.record(name, variable).refine((all) => Object.keys(all).length > 0, 'expected at least one'),
   /** Columns of `applications` by which approval and default rates are compared. They are never trained on. */
   groups: z.array(name).optional(),
+  /** Columns by which performance is reported, such as an income band. Unlike groups, they may be approved unequally. */
+  segments: z.array(name).optional(),
+  /** Rules that refuse or refer an application whatever its score, by name. */
+  knockOuts: z.record(name, knockOut).optional(),
   /**
    * Words that no variable's name may contain, besides the sensitive attributes that Lastro always forbids.
    */
@@ -138,7 +176,26 @@ export const inputsOf = (declaration: Pick<ModelDeclaration, 'variables'>): Vari
 export const protectedOf = (declaration: Pick<ModelDeclaration, 'variables'>): Variable[] =>
   variablesOf(declaration).filter((each) => each.protected === true);
 
-/** The columns by which applicants are compared: the declared groups and the protected attributes. */
-export const groupsOf = (declaration: Pick<ModelDeclaration, 'variables' | 'groups'>): string[] => [
+/** The columns that are checked for fairness: the declared groups and the protected attributes. */
+export const fairnessGroupsOf = (declaration: Pick<ModelDeclaration, 'variables' | 'groups'>): string[] => [
   ...new Set([...(declaration.groups ?? []), ...protectedOf(declaration).map((each) => each.name)]),
 ];
+
+/** The columns by which applicants are compared: those that are checked for fairness, and the segments. */
+export const groupsOf = (
+  declaration: Pick<ModelDeclaration, 'variables' | 'groups' | 'segments'>,
+): string[] => [...new Set([...fairnessGroupsOf(declaration), ...(declaration.segments ?? [])])];
+
+export type KnockOut = z.output<typeof knockOut> & { readonly name: string };
+
+/** The knock-out rules, sorted by name, because a stored definition does not keep their order. */
+export const knockOutsOf = ({ knockOuts = {} }: Pick<ModelDeclaration, 'knockOuts'>): KnockOut[] =>
+  Object.entries(knockOuts)
+    .map(([name, each]) => ({ ...each, name }))
+    .sort((one, next) => (one.name < next.name ? -1 : 1));
+
+/** The query of `defaultsKnownUntil`. Undefined if that is a day, or is not set. */
+export const knownDayQuery = ({
+  defaultsKnownUntil: stated,
+}: Pick<ModelDeclaration, 'defaultsKnownUntil'>): string | undefined =>
+  z.iso.date().safeParse(stated).success ? undefined : stated;

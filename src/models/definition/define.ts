@@ -2,7 +2,10 @@ import { ExpectedError } from '../../platform/errors.ts';
 import { attributeOf } from './attributes.ts';
 import {
   declarationSchema,
+  fairnessGroupsOf,
   inputsOf,
+  type KnockOut,
+  knockOutsOf,
   type Model,
   type ModelDeclaration,
   protectedOf,
@@ -54,16 +57,56 @@ const binningError = ({ kind, bins, special, trend }: Variable): string | undefi
     : "expected `bins` to be groups with each category once, such as [['a', 'b'], ['c']]";
 };
 
+const knockOutError = (
+  rule: KnockOut,
+  { variables, barred, customer }: ModelDeclaration,
+): string | undefined => {
+  const { field, below, above } = rule;
+  const hasLimit = (below ?? above) !== undefined;
+  if ([hasLimit, rule.in, rule.notIn].filter(Boolean).length !== 1) {
+    return 'expected one condition: `below` and/or `above`, `in`, or `notIn`';
+  }
+  if (below !== undefined && above !== undefined && below > above) {
+    return `every number is below ${below} or above ${above}; swap the two limits`;
+  }
+
+  const variable = variables[field];
+  if (hasLimit && variable?.kind === 'category') {
+    return `${field} is a category, so it has no limits; use \`in\` or \`notIn\``;
+  }
+  if (field === customer) {
+    return `${field} only finds the customer; test a feature instead`;
+  }
+
+  const attribute = attributeOf(field);
+  const word = barredWord(field, barred) ?? (attribute?.kind === 'protected' ? attribute.word : undefined);
+  const isJustified = variable?.protected === false && variable.justification !== undefined;
+  return word === undefined || isJustified
+    ? undefined
+    : `a rule may not decide by ${word}. If ${field} is something else, select it under another name`;
+};
+
+const segmentErrors = (declaration: ModelDeclaration): string[] =>
+  (declaration.segments ?? []).flatMap((name) => {
+    if (fairnessGroupsOf(declaration).includes(name) || attributeOf(name)?.kind === 'protected') {
+      return `segments: ${name} must be checked for fairness, so list it only in \`groups\``;
+    }
+    return declaration.variables[name]?.kind === 'number'
+      ? `segments: ${name} is a number; select its bands under another name`
+      : [];
+  });
+
 const featureUseErrors = ({
   features = [],
   customer,
   variables,
   groups = [],
+  segments = [],
 }: ModelDeclaration): string[] => {
   if ((customer === undefined) !== (features.length === 0))
     return ['`features` and `customer` must be given together'];
   const names = featureNames(features);
-  const isUsed = [...Object.keys(variables), ...groups, ...names, 'proposta_id'].some(
+  const isUsed = [...Object.keys(variables), ...groups, ...segments, ...names, 'proposta_id'].some(
     (name) => name === customer,
   );
   return [
@@ -94,7 +137,17 @@ export const errorsOf = (declaration: ModelDeclaration): string[] => {
       ? ['approve: expected either `from` or `maxProbability`']
       : []),
     ...(inputs.length === 0 ? ['variables: expected at least one that is not protected'] : []),
+    ...(declaration.defaultsKnownUntil !== undefined && declaration.contracts === undefined
+      ? [
+          'defaultsKnownUntil: it needs `contracts`; without them, leave `inadimplente` null until it is known',
+        ]
+      : []),
     ...featureUseErrors(declaration),
+    ...segmentErrors(declaration),
+    ...knockOutsOf(declaration).flatMap((rule) => {
+      const error = knockOutError(rule, declaration);
+      return error === undefined ? [] : [`knockOuts.${rule.name}: ${error}`];
+    }),
     ...named(inputs, (variable) => usageError(variable, declaration)),
     ...named([...inputs, ...protectedOf(declaration)], binningError),
   ];

@@ -31,6 +31,6 @@ const comparable = ({ checked: _, onnx, ...rest }: ModelDeclaration & { checked?
 export const differencesOf = (before: ModelDeclaration, after: ModelDeclaration): Difference[] =>
   compare([], comparable(before), comparable(after));
 
-/** Whether a field is only a text for people: `about`, or a variable's `reason`, `reasons` or `source`. */
+/** Whether a field is only a text for people: `about`, or a variable's or a rule's `reason`, `reasons` or `source`. */
 export const isWording = (field: string): boolean =>
-  /^(about$|variables\.\w+\.(reasons?|source)(\.|$))/.test(field);
+  /^(about$|(variables|knockOuts)\.\w+\.(reasons?|source)(\.|$))/.test(field);

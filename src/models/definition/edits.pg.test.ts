@@ -87,14 +87,14 @@ describe('an edit that the champion lacks', () => {
     expect((await as('ana', 'rollback', 'campo')).stderr).toContain('variables.nota.reason');
   });
 
-  test('a champion without a file is reported while it is in use', async () => {
+  test('a champion without a file is reported until it is retired', async () => {
     await rm(fileOf('campo'));
     expect(await warningsOn('campo')).toEqual([expect.stringContaining('no file here declares campo')]);
     expect((await desk.runAs('ana', 'show', 'campo')).stderr).toContain('no file here declares campo');
 
-    await desk.db.query(`DELETE FROM model_reports;
-      DELETE FROM model_roles WHERE NOT upper_inf(during);
-      UPDATE model_roles SET during = tstzrange(now() - INTERVAL '31 days', NULL)`);
+    expect((await desk.model('monitor', 'campo')).retraining).toContain('no file declares the model');
+
+    await desk.model('retire', 'campo', '--reason', 'ended');
     expect(await warningsOn('campo')).toEqual([]);
   });
 });

@@ -1,4 +1,4 @@
-import { groupsOf, type ModelDeclaration } from './declaration.ts';
+import { groupsOf, knockOutsOf, type ModelDeclaration } from './declaration.ts';
 import { errorsOf } from './define.ts';
 import { featureNames } from './features.ts';
 
@@ -28,7 +28,8 @@ const ignoredInVariable = ({
  */
 export const ignoredFields = (declaration: ModelDeclaration): string[] => {
   const { variables, features, approve, weight } = declaration;
-  const used = [...Object.keys(variables), ...groupsOf(declaration), weight];
+  const tested = knockOutsOf(declaration).map(({ field }) => field);
+  const used = [...Object.keys(variables), ...groupsOf(declaration), ...tested, weight];
   const limitsNothing = approve.exploreUpToCents !== undefined && approve.explore === undefined;
 
   return [

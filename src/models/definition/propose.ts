@@ -1,4 +1,3 @@
-import { columnName, titleKey } from '../../platform/columns/names.ts';
 import { allRows, type DuckSession, quoteName } from '../../platform/duckdb/session.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
@@ -12,6 +11,7 @@ import {
   type NumberProfile,
   numberProfileSql,
 } from './attributes.ts';
+import { columnFor, isDate, isInteger, isNamedLikeWeight, isNumber } from './columns.ts';
 import { type ComputedKey, computeKey } from './computed-key.ts';
 import {
   contractColumns,
@@ -19,17 +19,24 @@ import {
   type ProposedContracts,
   suggestContracts,
 } from './contracts.ts';
+import {
+  type GrantedOptions,
+  type Granting,
+  readGranting,
+  requireKnownMarks,
+  requireNoRefusedDefaults,
+} from './granted.ts';
 import { readTarget, type Target, type TargetOptions } from './target.ts';
+import { findUsualGaps } from './usual-gaps.ts';
 
-export type ProposalOptions = TargetOptions & {
-  readonly id?: string | undefined;
-  /** Whether the id must survive a change of the outcome. It changes which rows are held out, and so the model. */
-  readonly stableId?: boolean | undefined;
-  readonly date?: string | undefined;
-  readonly weight?: string | undefined;
-  /** The outcome window. */
-  readonly months: number;
-};
+export type ProposalOptions = TargetOptions &
+  GrantedOptions & {
+    readonly id?: string | undefined;
+    readonly date?: string | undefined;
+    readonly weight?: string | undefined;
+    /** The outcome window. */
+    readonly months: number;
+  };
 
 export type ProposedVariable = {
   readonly name: string;
@@ -48,6 +55,8 @@ export type Proposal = {
   /** Set if the target is a date, or the table has Lastro's own contract columns. `selected` begins with the key. */
   readonly contracts: ProposedContracts | undefined;
   readonly variables: readonly ProposedVariable[];
+  /** The variables that are often empty, each with the share of the newest applications that lack it. */
+  readonly gaps: ReadonlyMap<string, number>;
   readonly skipped: Readonly<Record<string, string>>;
   /** Variables that can stand in for a protected attribute. */
   readonly proxies: readonly string[];
@@ -67,21 +76,6 @@ const idName = /^(id|proposta_id)$/;
 /** Columns of `applications` that the promotion gate needs. */
 const decisionColumns = ['aprovada', 'propensao'];
 const reserved = ['proposta_id', 'data_proposta', 'inadimplente', ...contractColumns];
-
-const isInteger = (type: string): boolean => /^U?(TINYINT|SMALLINT|INTEGER|BIGINT|HUGEINT)$/.test(type);
-const isDate = (type = ''): boolean => /^(DATE|TIMESTAMP)/.test(type);
-const isNumber = (type: string): boolean => isInteger(type) || /^(DOUBLE|FLOAT|DECIMAL)/.test(type);
-
-/** Finds the column that an option names, by its name in the table or its title in the file. */
-const columnFor = (columns: QueryResult['columns'], option: string, given: string): string => {
-  const names = [...columns.keys()];
-  const found = columns.has(given)
-    ? given
-    : names.find((name) => titleKey(name) === titleKey(columnName(given)));
-  if (found !== undefined) return found;
-
-  throw new ExpectedError(`--${option}: there is no column ${given}. The columns are ${names.join(', ')}.`);
-};
 
 type Profile = NumberProfile & { readonly name: string; readonly type: string };
 
@@ -157,6 +151,7 @@ const isProtectedColumn = async (
 type Labels = Pick<Proposal, 'outcome' | 'contracts'> & {
   readonly target: string;
   readonly date: string | undefined;
+  readonly granting: Granting;
 };
 
 /** Finds the target and the application's date, and reads the outcome from the target's values or dates. */
@@ -173,16 +168,37 @@ const readLabels = async (
     throw new ExpectedError(`--date: expected ${date} to be a date, found ${columns.get(date)}`);
   }
 
+  const granting = await readGranting(session, { relation, columns }, options, target);
   if (hasDefaultDates) {
+    await requireNoRefusedDefaults(session, relation, granting, `${quoteName(target)} IS NOT NULL`);
+    const { months } = options;
     const { contracts, isBad } = contractsFromDefaultDates(
       { relation, columns },
-      { target, date, months: options.months },
+      { target, date, months },
+      granting,
     );
-    return { target, date, contracts, outcome: { sql: isBad, bad: [], good: [] } };
+    return { target, date, granting, contracts, outcome: { sql: isBad, bad: [], good: [] } };
   }
 
-  const outcome = await readTarget(session, relation, { ...options, target });
-  return { target, date, outcome, contracts: suggestContracts(columns, date) };
+  const stated = await readTarget(session, relation, { ...options, target }, granting.isRefused);
+  await requireNoRefusedDefaults(session, relation, granting, stated.sql);
+  const isLoan = granting.conditions.join(' AND ');
+  const outcome = isLoan ? { ...stated, sql: `CASE WHEN ${isLoan} THEN ${stated.sql} END` } : stated;
+  return { target, date, granting, outcome, contracts: suggestContracts(columns, date) };
+};
+
+/** The select-list items that tell the gate who was approved. */
+const decisionItems = (
+  columns: QueryResult['columns'],
+  { target, granting, contracts }: Labels,
+): string[] => {
+  const own = decisionColumns.filter((name) => columns.has(name) && name !== target);
+  const { isRefused, conditions } = granting;
+  // With `contracts`, an application counts as approved if it has one.
+  const usesContracts = contracts !== undefined && contracts.benefit === undefined;
+  const isApproved = isRefused ? `NOT ${isRefused}` : usesContracts ? '' : conditions.join(' AND ');
+
+  return isApproved && !own.includes('aprovada') ? [`${isApproved} AS aprovada`, ...own] : own;
 };
 
 /** Proposes a model for a labelled table from its columns' names, types and distinct values. */
@@ -192,7 +208,8 @@ export const proposeModel = async (
   options: ProposalOptions,
   tableKey: readonly string[],
 ): Promise<Proposal> => {
-  const { target, date, outcome, contracts } = await readLabels(session, { relation, columns }, options);
+  const labels = await readLabels(session, { relation, columns }, options);
+  const { target, date, outcome, contracts, granting } = labels;
   const usesContracts = contracts !== undefined && contracts.benefit === undefined;
 
   const weight = options.weight && columnFor(columns, 'weight', options.weight);
@@ -212,13 +229,23 @@ export const proposeModel = async (
     );
   }
 
+  await requireKnownMarks(
+    session,
+    { relation, columns },
+    {
+      ...options,
+      isBad,
+      skipped: [target, date, weight, ...contractColumns, ...names.filter(isNamedLikeWeight)],
+    },
+  );
+
   const profiles = names.map((name, at) => ({
     name,
     type: columns.get(name) ?? '',
     ...((counts['valores'] as unknown[])[at] as NumberProfile),
   }));
   const isKeyUsable = tableKey.every((name) => names.includes(name) && name !== target);
-  const declaredKey = options.stableId && isKeyUsable ? tableKey : [];
+  const declaredKey = isKeyUsable ? tableKey : [];
   const id = options.id ? columnFor(columns, 'id', options.id) : recogniseId(profiles, rows, declaredKey);
 
   const skipped: Record<string, string> = {};
@@ -227,7 +254,8 @@ export const proposeModel = async (
     ({ name }) => ![target, id, date, weight, ...decisionColumns].includes(name),
   )) {
     const { name, type, distinct } = profile;
-    const reason = skipReason(profile, rows);
+    const isDecision = granting.columns.includes(name) && !reserved.includes(name);
+    const reason = isDecision ? 'it records the decision' : skipReason(profile, rows);
     const isProtected = await isProtectedColumn(session, relation, profile);
     const isCoded = isProtected && isInteger(type) && distinct <= maxCategories;
     if (reason) skipped[name] = reason;
@@ -248,7 +276,8 @@ export const proposeModel = async (
   // Any date but the application's may be that of the default, and a sampling weight usually depends on the outcome.
   const later = names.filter(
     (name) =>
-      [target, weight, ...contractColumns].includes(name) || (name !== date && isDate(columns.get(name))),
+      [target, weight, ...contractColumns, ...decisionColumns, ...granting.columns].includes(name) ||
+      (name !== date && isDate(columns.get(name))),
   );
   const computedKey = id
     ? undefined
@@ -258,7 +287,6 @@ export const proposeModel = async (
         later,
         variables,
         isBad,
-        stableId: options.stableId,
       });
   const key = computedKey?.selected ?? [`${quoteName(id ?? '')} AS proposta_id`];
   const selected = [
@@ -266,7 +294,7 @@ export const proposeModel = async (
     ...(date ? [`${quoteName(date)} AS data_proposta`] : []),
     ...(usesContracts ? [] : [`${isBad} AS inadimplente`]),
     ...(weight ? [`${quoteName(weight)} AS ${quoteName(weightName(weight))}`] : []),
-    ...decisionColumns.filter((name) => columns.has(name) && name !== target),
+    ...decisionItems(columns, labels),
   ];
   return {
     selected,
@@ -275,6 +303,7 @@ export const proposeModel = async (
     contracts: contracts && { ...contracts, selected: [...key, ...contracts.selected] },
     weight: weight && weightName(weight),
     variables,
+    gaps: await findUsualGaps(session, relation, { variables: inputs.map(({ name }) => name), date, isBad }),
     skipped,
     proxies: inputs.map(({ name }) => name).filter((name) => attributeOf(name)?.kind === 'proxy'),
     rows,

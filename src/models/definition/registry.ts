@@ -112,6 +112,10 @@ export const readDefinition = async (
 ): Promise<Model | undefined> =>
   (await loadModels(LASTRO_MODELS, LASTRO_HOME)).listed.find(({ model }) => model.name === name)?.model;
 
+/** Whether no file declares a model. A file that does not load may declare any. */
+export const isUndeclared = ({ listed, broken }: Catalogue, name: string): boolean =>
+  broken.length === 0 && !listed.some(({ model }) => model.name === name);
+
 /**
  * Finds a model by name.
  * @throws ExpectedError if no file declares it; the message also lists the broken files

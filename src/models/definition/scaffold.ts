@@ -70,12 +70,18 @@ contracts: \`${templateText(sql)}\`,`;
 /** The definition that `lastro model new --from` writes. */
 export const proposedDefinition = (
   { name, area, table, months }: { name: string; area: string; table: string; months: number },
-  { selected, contracts, weight, variables, skipped, proxies, defaultRate }: Proposal,
+  { selected, contracts, weight, variables, gaps, skipped, proxies, defaultRate }: Proposal,
 ): string => {
   const columns = [...selected, ...variables.map((each) => quoteName(each.name))];
+  const gapField = (variable: string): string => {
+    const share = gaps.get(variable);
+    return share === undefined
+      ? ''
+      : `, missing: 'Não informado em ${Math.round(100 * share)}% das propostas'`;
+  };
   const lines = variables.map(
     (each) =>
-      `    ${each.name}: { kind: '${each.kind}', reason: '${labelOf(each.name)}', source: ${literal(table)}${each.isProtected ? ', protected: true' : ''} },${proxies.includes(each.name) ? ' // Can stand in for a protected attribute.' : ''}\n`,
+      `    ${each.name}: { kind: '${each.kind}', reason: '${labelOf(each.name)}', source: ${literal(table)}${gapField(each.name)}${each.isProtected ? ', protected: true' : ''} },${proxies.includes(each.name) ? ' // Can stand in for a protected attribute.' : ''}\n`,
   );
   const notes = Object.entries(skipped).map(
     ([column, reason]) => `    // Left out: ${JSON.stringify(column)}, because ${reason}.\n`,
@@ -85,6 +91,7 @@ export const proposedDefinition = (
 // Proposed from the table's columns; docs/reference/models.md describes every field. Before production use:
 // - remove variables that were not known on the day of the application;
 // - mark protected attributes with \`protected: true\` (they are compared, never trained on);
+// - delete \`missing\` where an applicant could leave the value out to get more points;
 // - write each \`reason\` for customers, and name its real \`source\`.
 export default defineModel({
   name: '${name}',

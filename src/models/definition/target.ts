@@ -7,7 +7,7 @@ export type TargetOptions = {
   readonly target: string;
   /** The target's values that mark a default. If omitted: 1 or true, provided that the other value is 0 or false. */
   readonly bad?: readonly string[] | undefined;
-  /** The values that mark a repaid loan. If given, rows with any other value have no outcome yet. */
+  /** The values that mark a repaid loan. Needed if several are no default. Rows with any other have no outcome yet. */
   readonly good?: readonly string[] | undefined;
 };
 
@@ -21,25 +21,27 @@ export type Target = {
 const maxStatuses = 20;
 
 /** `load` may have stored the file's `Sim` as true, or its `2` as 2.0. */
-const valueKey = (text: string): string => {
+export const valueKey = (text: string): string => {
   const plain = fold(text).replace(/\.0+$/, '');
   return readBooleanWord(plain) ?? plain;
 };
 
 /**
  * Divides the values of the target column into defaults and repaid loans.
- * @throws ExpectedError listing the values, if it is unclear which of them mean a default
+ * @param isRefused SQL for the rows that got no loan
+ * @throws ExpectedError listing the values, if it is unclear what they mean
  */
 export const readTarget = async (
   { connection }: DuckSession,
   relation: string,
   options: TargetOptions,
+  isRefused = 'false',
 ): Promise<Target> => {
   const { target } = options;
   const text = `CAST(${quoteName(target)} AS VARCHAR)`;
   const rows = await allRows(
     connection,
-    `SELECT DISTINCT ${text} AS valor FROM ${relation} WHERE ${text} IS NOT NULL ORDER BY 1 LIMIT ${maxStatuses + 1}`,
+    `SELECT ${text} AS valor, bool_and(${isRefused}) AS recusada FROM ${relation} WHERE ${text} IS NOT NULL GROUP BY 1 ORDER BY 1 LIMIT ${maxStatuses + 1}`,
   );
   const values = rows.map((row) => String(row['valor']));
   if (values.length < 2 || values.length > maxStatuses)
@@ -61,12 +63,21 @@ export const readTarget = async (
   const bad =
     options.bad?.flatMap(matching) ??
     (isZeroOne ? values.slice(1) : refuse('Name each one that means a default with --bad VALUE.'));
-  const good = (options.good?.flatMap(matching) ?? values).filter((value) => !bad.includes(value));
+  const refused = rows.filter((row) => row['recusada'] === true).map((row) => String(row['valor']));
+  const good = (options.good?.flatMap(matching) ?? values).filter(
+    (value) => ![...bad, ...refused].includes(value),
+  );
   if (good.length === 0) refuse('At least one must mean a repaid loan.');
+  if (!options.good && new Set(good.map(valueKey)).size > 1) {
+    refuse(
+      `Name each one that means a repaid loan with --good VALUE, and each that means no loan with --refused ${target}=VALUE. Rows with any other have no outcome yet.`,
+    );
+  }
 
+  // A status that appears later is neither of the two.
   const isAmong = (some: readonly string[]): string => `${text} IN (${some.map(quoteText).join(', ')})`;
-  const sql = options.good
-    ? `CASE WHEN ${isAmong(bad)} THEN true WHEN ${isAmong(good)} THEN false END`
-    : isAmong(bad);
+  const sql = isZeroOne
+    ? isAmong(bad)
+    : `CASE WHEN ${isAmong(bad)} THEN true WHEN ${isAmong(good)} THEN false END`;
   return { sql, bad, good };
 };

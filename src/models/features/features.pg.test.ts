@@ -123,7 +123,19 @@ test('batch scoring refers rows without a valid CPF to a person, and rejects a t
   const keys = [cpf, `${cpf.slice(0, 10)}${(Number(cpf[10]) + 1) % 10}`, '11111111111', 'n/d', ''];
   await desk.load('c.lote', csvOf(keys.map((each, id) => ({ id, cpf: each }))), '--personal', 'cpf');
   const score = (at) =>
-    desk.model('score', 'pf', '--from', 'c.lote', '--key', 'id', '--table', 'c.notas', '--at', at);
+    desk.model(
+      'score',
+      'pf',
+      '--from',
+      'c.lote',
+      '--key',
+      'id',
+      '--table',
+      'c.notas',
+      '--at',
+      at,
+      '--replace',
+    );
   expect(await score(iso(instants[0]))).toMatchObject({ rows: 5 });
   const sql = `SELECT decisao, valor_atrasos, desconhecidas LIKE 'cpf%' FROM c.notas WHERE proposta_id > '0'`;
   expect((await Array.fromAsync(deps.engine.query(sql))).flatMap(({ rows }) => rows)).toEqual(
@@ -322,7 +334,8 @@ describe('personal data', () => {
 
   test("a person's decisions and batch scores are found by CPF, although they do not store it", async () => {
     const { id, cpf } = customers[100];
-    const score = (from) => desk.model('score', 'pf', '--from', from, '--key', 'id', '--table', 'c.notas');
+    const score = (from) =>
+      desk.model('score', 'pf', '--from', from, '--key', 'id', '--table', 'c.notas', '--replace');
     const erase = async () => {
       const env = { DATABASE_URL: desk.databaseUrl, LASTRO_HOME: desk.home };
       const args = ['erase', cpf, '--reference', 'R-1', '--json'];

@@ -1,8 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
-import { inputsOf, type ModelDeclaration } from '../definition/declaration.ts';
+import { inputsOf, knockOutsOf, type ModelDeclaration } from '../definition/declaration.ts';
 import { type Features, featureNames, featuresFor } from '../definition/features.ts';
+import type { Ruled } from '../knock-outs/rules.ts';
+import { ruleColumn } from '../knock-outs/rules-sql.ts';
 import type { OnnxModel } from '../scorecard/onnx.ts';
-import type { Scorecard } from '../scorecard/scorecard.ts';
 
 type Defining = { readonly features?: readonly Features[] | undefined };
 
@@ -10,7 +11,7 @@ type Defining = { readonly features?: readonly Features[] | undefined };
  * What is needed to score a model version for comparison with another: its features, scorecard and any ONNX
  * model. All of them refer to variables by name.
  */
-export type Rival = Defining & { readonly card: Scorecard; readonly onnx?: OnnxModel };
+export type Rival = Defining & Ruled & { readonly onnx?: OnnxModel };
 
 /**
  * Returns the names of a model version's features that another model definition also has but computes
@@ -49,7 +50,7 @@ export const rivalFeatures = ({ features = [] }: Defining): Features[] =>
 export const asRival = <Version extends Rival>(version: Version, beside: Defining): Version => {
   const redefined = redefinedFeatures(version, beside);
   if (redefined.length === 0) return version;
-  const { card, onnx, features = [] } = version;
+  const { card, onnx, knockOuts, features = [] } = version;
   const rename = (name: string): string => (redefined.includes(name) ? prefix + name : name);
   const renamed = <Item extends { readonly variable: string }>(item: Item): Item => ({
     ...item,
@@ -62,12 +63,20 @@ export const asRival = <Version extends Rival>(version: Version, beside: Definin
       ...each,
       values: Object.fromEntries(Object.entries(each.values).map(([name, value]) => [rename(name), value])),
     })),
+    ...(knockOuts && { knockOuts: knockOuts.map((rule) => ({ ...rule, field: rename(rule.field) })) }),
     ...(onnx && { onnx: { ...onnx, inputs: onnx.inputs.map(renamed) } }),
   };
 };
 
-/** Whether a model definition declares every variable of a version's scorecard, and defines it in the same way. */
-export const hasVariablesOf = (declaration: ModelDeclaration, version: Rival): boolean =>
-  asRival(version, declaration).card.characteristics.every(({ variable, kind }) =>
-    inputsOf(declaration).some((each) => each.name === variable && each.kind === kind),
+/** Whether a model definition reads every variable and rule's field of a version, and defines it in the same way. */
+export const hasVariablesOf = (declaration: ModelDeclaration, version: Rival): boolean => {
+  const { card, knockOuts = [] } = asRival(version, declaration);
+  const tested = knockOutsOf(declaration).map(ruleColumn);
+
+  return (
+    knockOuts.every((rule) => tested.includes(ruleColumn(rule))) &&
+    card.characteristics.every(({ variable, kind }) =>
+      inputsOf(declaration).some((each) => each.name === variable && each.kind === kind),
+    )
   );
+};

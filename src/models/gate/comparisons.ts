@@ -8,6 +8,7 @@ import { type Distribution, readRecentDistribution } from '../training/distribut
 import { type Backtest, backtest, comparisonCells } from '../training/evaluation.ts';
 import type { PeopleDeps } from '../training/people.ts';
 import { scoresOf } from '../training/scores.ts';
+import { countSwaps, type SwapCounts, withSides } from '../training/swap-counts.ts';
 import { loadTrained, type TrainedVersion, type Version } from '../versions/versions.ts';
 import { gatherForBoth } from './gather-both.ts';
 import { type TrainingRows, unseenRows } from './unseen-rows.ts';
@@ -23,19 +24,28 @@ export type Pairing = {
   readonly trainingRows?: TrainingRows;
   /** Absent in comparisons stored before release 0.10. Monitoring keeps the challenger's up to date. */
   readonly recent?: RecentScores;
+  /** Absent in comparisons stored before release 0.12. */
+  readonly swaps?: SwapCounts;
 };
 
 /** The same recent applications, as each of two versions scores them. */
 export type RecentScores = readonly [Distribution, Distribution];
 
-export const scoreRecent = async (
-  deps: PeopleDeps,
-  first: Artefact,
-  second: Artefact,
-): Promise<RecentScores> => [
-  await readRecentDistribution(deps, first, await scoresOf(deps, first)),
-  await readRecentDistribution(deps, second, await scoresOf(deps, second)),
-];
+/** What the preview of a promotion needs. */
+export type Preview = Required<Pick<Pairing, 'recent' | 'swaps'>>;
+
+export const scoreRecent = async (deps: PeopleDeps, first: Artefact, second: Artefact): Promise<Preview> => {
+  const one = { artefact: first, scores: await scoresOf(deps, first) };
+  const other = { artefact: second, scores: await scoresOf(deps, second) };
+
+  return {
+    recent: [
+      await readRecentDistribution(deps, first, one.scores),
+      await readRecentDistribution(deps, second, other.scores),
+    ],
+    swaps: await countSwaps(deps, one, other),
+  };
+};
 
 /**
  * Compares two model versions on the applicants in the DuckDB session, which were loaded for the later
@@ -57,7 +67,7 @@ export const pairVersions = async (
     outcomes: totalOf(bandsOfCells(cells, 0)),
     backtests: [await backtest(deps, rival, from), await backtest(deps, later.artefact, from)],
     trainingRows,
-    recent: await scoreRecent(deps, rival, later.artefact),
+    ...(await scoreRecent(deps, rival, later.artefact)),
   };
 };
 
@@ -73,29 +83,34 @@ export const storePairing = async (
   );
 };
 
+const reversedPreview = ({ recent, swaps }: Partial<Preview>): Partial<Preview> => ({
+  ...(recent && { recent: [recent[1], recent[0]] }),
+  ...(swaps && { swaps: withSides(swaps, [1, 0]) }),
+});
+
 /** Replaces the recent applications of two versions' comparison, unless it has later ones. */
 export const storeRecentScores = async (
   db: Db,
   model: string,
   [first, second]: readonly [number, number],
-  recent: RecentScores,
+  preview: Preview,
 ): Promise<void> => {
   await db.query(
-    `UPDATE model_comparisons SET result = jsonb_set(result, '{recent}', $4)
+    `UPDATE model_comparisons SET result = result || $4::jsonb
      WHERE model = $1 AND earlier = $2 AND later = $3 AND coalesce(result #>> '{recent,0,to}', '') <= $5`,
     [
       model,
       Math.min(first, second),
       Math.max(first, second),
-      JSON.stringify(first < second ? recent : recent.toReversed()),
-      recent[0].to ?? '',
+      JSON.stringify(first < second ? preview : reversedPreview(preview)),
+      preview.recent[0].to ?? '',
     ],
   );
 };
 
-const reversed = ({ ranking, backtests, recent, ...rest }: Pairing): Pairing => ({
+const reversed = ({ ranking, backtests, ...rest }: Pairing): Pairing => ({
   ...rest,
-  ...(recent && { recent: [recent[1], recent[0]] }),
+  ...reversedPreview(rest),
   ranking: ranking && { ...ranking, auc: [ranking.auc[1], ranking.auc[0]], difference: -ranking.difference },
   backtests: [backtests[1], backtests[0]],
 });
@@ -163,7 +178,7 @@ export const compareStored = async (
   const before = await loadTrained(deps.pool, model, earlier.number);
   const after = await loadTrained(deps.pool, model, later.number);
 
-  await gatherForBoth(deps, before, after, signal);
+  await gatherForBoth(deps, before, after, { signal });
   const pairing = await pairVersions(deps, before, after, signal);
   await storePairing(deps.pool, model, [earlier.number, later.number], pairing);
 };

@@ -1,5 +1,5 @@
 import type { Db } from '../../platform/postgres/pool.ts';
-import { groupsOf, type ModelDeclaration } from '../definition/declaration.ts';
+import { fairnessGroupsOf, type ModelDeclaration } from '../definition/declaration.ts';
 import {
   approvalRate,
   readValidation,
@@ -66,8 +66,8 @@ export const uncheckedGroupNotices = (
   candidate: ModelDeclaration,
   champion: { readonly number: number; readonly declaration: ModelDeclaration },
 ): Objection[] =>
-  groupsOf(champion.declaration)
-    .filter((group) => !groupsOf(candidate).includes(group))
+  fairnessGroupsOf(champion.declaration)
+    .filter((group) => !fairnessGroupsOf(candidate).includes(group))
     .map((subject) => ({ code: 'unchecked-group', subject, champion: champion.number }));
 
 /** Returns the fairness objections to a stored version at a cut-off. They do not prevent the cut-off from being set. */

@@ -30,6 +30,11 @@ test.each([
     /applicants without debtinc/,
   ],
   [
+    'a weak ranking',
+    { evaluation: { ...evaluation, outOfTime: { auc: 0.555, aucError: 0.02 } } },
+    /its AUC is 0.555/,
+  ],
+  [
     'a wrong level',
     { evaluation: { ...evaluation, recent: { expected: 60, real: 104, error: 8 } } },
     /predicts 60 defaults, but there were 104/,

@@ -14,6 +14,10 @@ const aucMargin = 0.02;
 /** A drop in AUC up to this does no harm, even if a large sample makes it significant. */
 const negligibleLoss = 0.005;
 
+/** Below this AUC, a score hardly ranks. A small sample must also rule out `usableAuc`, or chance would decide. */
+const minAuc = 0.6;
+const usableAuc = 0.7;
+
 const roundingError = 1e-12;
 
 export type Trial = {
@@ -70,6 +74,15 @@ const comparisonObjection = ({
   return isAutomatic ? [{ code: 'not-better', ...figures }] : [];
 };
 
+const rankingObjections = (evaluation: Evaluation): Objection[] => {
+  const weak = [evaluation.outOfTime, evaluation].find(
+    (sample) =>
+      typeof sample?.auc === 'number' &&
+      sample.auc < Math.min(minAuc, usableAuc - 2 * (sample.aucError ?? 0)),
+  );
+  return weak ? [{ code: 'low-auc', auc: weak.auc ?? 0, min: minAuc }] : [];
+};
+
 /**
  * Returns the objections to a version becoming the champion; an empty list means that it passes. A person may
  * promote a version that is no worse than the champion. The two are compared on all
@@ -90,5 +103,5 @@ export const gate = (trial: Trial): Objection[] => {
       real: Math.round(recent.real),
     });
 
-  return [...objections, ...comparisonObjection(trial)];
+  return [...objections, ...rankingObjections(trial.evaluation), ...comparisonObjection(trial)];
 };

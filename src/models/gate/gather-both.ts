@@ -1,8 +1,15 @@
 import { allRows, quoteName } from '../../platform/duckdb/session.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { asRival } from '../features/rivals.ts';
+import { ruleValues } from '../knock-outs/rules-sql.ts';
 import { columnsOf } from '../queries.ts';
-import { currentSnapshots, gatherPeople, type PeopleDeps, people } from '../training/people.ts';
+import {
+  currentSnapshots,
+  type GatherOptions,
+  gatherPeople,
+  type PeopleDeps,
+  people,
+} from '../training/people.ts';
 import { scoringDeclaration, type TrainedVersion } from '../versions/versions.ts';
 
 /**
@@ -14,23 +21,22 @@ export const gatherForBoth = async (
   deps: PeopleDeps,
   earlier: TrainedVersion,
   { artefact, declaration, moment }: TrainedVersion,
-  signal?: AbortSignal,
+  given: Pick<GatherOptions, 'awaitsDefaults' | 'signal'>,
 ): Promise<void> => {
   const { session } = deps;
   const rival = asRival(earlier.artefact, declaration);
-  const options = { algorithm: artefact.algorithm ?? 1, signal };
-  await gatherPeople(deps, declaration, moment, { ...options, rivals: [rival] });
+  const options = { ...given, algorithm: artefact.algorithm ?? 1 };
+  const { knownUntil } = await gatherPeople(deps, declaration, moment, { ...options, rivals: [rival] });
 
   const columns = await columnsOf(session, people);
-  const dropped = rival.card.characteristics
-    .map(({ variable }) => variable)
-    .filter((name) => !columns.has(name));
+  const variables = rival.card.characteristics.map(({ variable }) => variable);
+  const dropped = [...variables, ...ruleValues(rival.knockOuts).keys()].filter((name) => !columns.has(name));
   if (dropped.length === 0) return;
 
   const snapshots = { ...(await currentSnapshots(deps, earlier.declaration)), ...moment.snapshots };
   await gatherPeople(
     deps,
-    scoringDeclaration(earlier),
+    { ...scoringDeclaration(earlier), defaultsKnownUntil: knownUntil },
     { ...moment, snapshots },
     { ...options, into: 'rivais' },
   );

@@ -4,6 +4,7 @@ import { redefinedFeatures } from '../features/rivals.ts';
 import { looksLikePercentage } from '../scorecard/calibration.ts';
 import type { Artefact } from '../training/artefact.ts';
 import type { Evaluation } from '../training/evaluation.ts';
+import { areDefaultsLate } from '../training/known-defaults.ts';
 import { readValidation, type Validation } from '../training/validation.ts';
 import { endsTwoPeople } from '../versions/approvals.ts';
 import { loadWithCutOff } from '../versions/cut-off.ts';
@@ -11,6 +12,7 @@ import { type Objection, objectionId, objectionText } from '../versions/objectio
 import { isRewording } from '../versions/rewording.ts';
 import { roleHistory } from '../versions/roles.ts';
 import { loadArtefact, loadTrained, readProvenance, type Version } from '../versions/versions.ts';
+import { type Callers, callersOf } from './callers.ts';
 import { type Pairing, readPairing } from './comparisons.ts';
 import { fairnessObjections, uncheckedGroupNotices } from './fairness.ts';
 import { gate, type Trial } from './gate.ts';
@@ -76,6 +78,10 @@ const comparisonWording = /than the champion|no good or no bad/;
 /** The stored objection to a version whose training could not read the champion's variables. */
 export const notComparedInTraining = 'it could not be compared with the champion when it was trained';
 
+/** It names no counts, because a second approver must find the objection that the first one overruled. */
+const callerObjections = ({ variables, features, ruleFields, isStillRefused }: Callers): Objection[] =>
+  isStillRefused ? [{ code: 'callers', variables: [...variables, ...features, ...ruleFields] }] : [];
+
 const examine = async (db: Db, version: Version, isAutomatic: boolean): Promise<Omit<Verdict, 'settled'>> => {
   const { model, number, evaluation, trainedAt } = version;
   const champions = (await roleHistory(db, model)).filter(({ role }) => role === 'champion');
@@ -87,8 +93,9 @@ const examine = async (db: Db, version: Version, isAutomatic: boolean): Promise<
   const validation = await readValidation(db, version);
 
   const notices = [...variableNotices(artefact, declaration, evaluation), ...(evaluation.unmatched ?? [])];
-  if (evaluation.stalledOn) {
-    notices.push({ code: 'stalled', lastDay: evaluation.stalledOn });
+  const { defaultsKnownUntil = version.asOf } = evaluation;
+  if (areDefaultsLate(defaultsKnownUntil, version.asOf)) {
+    notices.push({ code: 'late-defaults', knownUntil: defaultsKnownUntil });
   }
   if (pairing?.trainingRows === 'absent') notices.push({ code: 'other-rows' });
 
@@ -114,6 +121,9 @@ const examine = async (db: Db, version: Version, isAutomatic: boolean): Promise<
     validation,
     pairing,
   });
+  if (champion !== undefined) {
+    objections.push(...callerObjections(await callersOf(db, model, champion, number)));
+  }
   if (champion === undefined || pairing)
     return { objections, notices, champion, pairing, lacksComparison: false };
 

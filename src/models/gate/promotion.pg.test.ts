@@ -73,7 +73,7 @@ describe('the variables of a version', () => {
           ]),
         ),
       }));
-    proposal = await propose('base', rows);
+    proposal = await propose('base', rows, '--granted', 'dias_em_atraso_hoje');
   });
 
   test('a model generated from a table skips identifier columns, marks protected attributes and lists the columns that may be proxies for them', () => {
@@ -142,8 +142,8 @@ describe('the variables of a version', () => {
 
     [
       'an adverse impact',
-      { restricao: {}, sexo: { kind: 'category', protected: true } },
-      /sexo is 1 are approved 0\.00 times/,
+      { renda: {}, restricao: {}, sexo: { kind: 'category', protected: true } },
+      /sexo is 1 are approved 0\.\d\d times/,
     ],
   ])(
     "the promotion gate raises one objection that names the defect of a model's variables: %s",

@@ -2,7 +2,13 @@ import { attributeOf } from '../definition/attributes.ts';
 import type { ModelDeclaration } from '../definition/declaration.ts';
 import { type Features, featureNames, featuresFor, valueColumns } from '../definition/features.ts';
 import { labelOf } from '../definition/scaffold.ts';
-import { maxInformationValue, mayLeak } from '../scorecard/leak.ts';
+import {
+  hasBinOfDefaults,
+  hasBinWithoutDefaults,
+  maxInformationValue,
+  mayLeak,
+  minExpectedDefaults,
+} from '../scorecard/leak.ts';
 import type { Artefact } from '../training/artefact.ts';
 import type { Evaluation } from '../training/evaluation.ts';
 import type { Objection } from '../versions/objection-wording.ts';
@@ -20,14 +26,24 @@ const looksProtected = (variable: string, features: readonly Features[]): boolea
   );
 
 /**
- * Returns the gate's objections to a version's variables: those that leak the outcome, identify people, or
+ * Returns the gate's objections to a version's variables: those that leak the outcome, mark refusals, identify people, or
  * are protected, and features that match no row.
  */
 export const variableObjections = (
   { card }: Artefact,
   { variables, features = [] }: Pick<ModelDeclaration, 'variables' | 'features'>,
-  { auc, diagnostics, candidates = [] }: Evaluation,
+  evaluation: Evaluation,
 ): Objection[] => {
+  const {
+    auc,
+    people,
+    bad,
+    diagnostics,
+    candidates = [],
+    closedGaps = [],
+    filledLater = [],
+    refusedAsRepaid = 0,
+  } = evaluation;
   const objections: Objection[] = [];
   for (const each of card.characteristics) {
     const { variable: subject, value } = each;
@@ -36,17 +52,28 @@ export const variableObjections = (
 
     if (diagnostics?.identifiers.includes(subject) && !isJustified)
       objections.push({ code: 'identifier', subject });
+    else if (hasBinWithoutDefaults(each, bad) && !isJustified && !hasBinOfDefaults(each))
+      objections.push({ code: 'no-defaults', subject });
     else if (mayLeak(each) && !isJustified)
       objections.push({ code: 'leak', subject, iv: value > maxInformationValue ? value : null });
     if (looksProtected(subject, features) && !(isJustified && declared.protected === false))
       objections.push({ code: 'protected', subject });
   }
 
+  for (const gap of closedGaps.filter(({ subject }) => variables[subject]?.justification === undefined)) {
+    objections.push({ code: 'closed-gap', ...gap });
+  }
+  if ((refusedAsRepaid * bad) / people >= minExpectedDefaults) {
+    objections.push({ code: 'refused-as-repaid', applications: refusedAsRepaid });
+  }
+
   if (auc !== null && auc > maxAuc && !card.characteristics.some(mayLeak))
     objections.push({ code: 'high-auc', auc });
 
   // A count or sum that matches no row is zero rather than null, so a join on the wrong key may also give a constant.
-  for (const { variable: subject, excluded } of candidates)
+  for (const { variable: subject, excluded } of candidates.filter(
+    ({ variable }) => !filledLater.includes(variable),
+  ))
     if ((excluded === 'empty' || excluded === 'constant') && featureNames(features).includes(subject))
       objections.push({ code: excluded, subject });
 
@@ -76,7 +103,7 @@ const unlabelledVariables = (
 export const variableNotices = (
   { card }: Artefact,
   { variables, features, applications }: Pick<ModelDeclaration, 'variables' | 'features' | 'applications'>,
-  { diagnostics, candidates = [] }: Evaluation,
+  { diagnostics, candidates = [], filledLater = [] }: Evaluation,
 ): Objection[] => {
   const notices: Objection[] = [];
   for (const { variables: pair, value } of diagnostics?.regression?.correlations ?? [])
@@ -84,7 +111,8 @@ export const variableNotices = (
       notices.push({ code: 'duplicates', variables: pair, correlation: value });
 
   for (const { variable: subject, excluded } of candidates)
-    if (excluded === 'empty' && !featureNames(features).includes(subject))
+    if (filledLater.includes(subject)) notices.push({ code: 'filled-later', subject });
+    else if (excluded === 'empty' && !featureNames(features).includes(subject))
       notices.push({ code: 'empty', subject });
 
   const unlabelled = unlabelledVariables(card, { variables, applications });

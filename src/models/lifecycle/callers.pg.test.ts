@@ -75,7 +75,7 @@ test('`model explain` takes an applicationId, and names an id that it cannot fin
 
 test('a version that would refuse recent requests awaits a person, and every preview says so', async () => {
   const trained = await desk.text('train', 'canal', '--as-of', '2026-11-01');
-  expect(trained).toContain('it was not promoted automatically');
+  expect(trained).toMatch(/\[callers\].*wait for its callers/s);
   expect((await get('')).body).toMatchObject({ champion: { number: 1 }, challenger: { number: 2 } });
 
   const [comparison] = /on rows that neither was trained on: .*/.exec(trained);

@@ -5,6 +5,7 @@ import type { Db } from '../../platform/postgres/pool.ts';
 import { differencesOf } from '../definition/differences.ts';
 import { endsTwoPeople } from '../versions/approvals.ts';
 import { findVersion, readProvenance } from '../versions/versions.ts';
+import { differenceWords } from './definition-words.ts';
 
 const side = z
   .string()
@@ -13,7 +14,16 @@ const side = z
 
 export const definitionChangeSchema = z.object({
   fields: z
-    .array(z.object({ field: z.string(), before: side, after: side }))
+    .array(
+      z.object({
+        field: z.string(),
+        before: side,
+        after: side,
+        words: z
+          .object({ field: z.string(), before: z.string().nullable(), after: z.string().nullable() })
+          .describe('The same in Portuguese, without JSON.'),
+      }),
+    )
     .describe('The fields in which the two versions’ definitions differ, such as `approve.explore`.'),
   endsTwoPeople: z.boolean().describe('True if only the champion’s definition requires two people.'),
 });
@@ -47,8 +57,8 @@ const editedPart = (text: string, other: string): string => {
   return `${from > 0 ? '… ' : ''}${words.slice(from, to).join(' ')}${to < words.length ? ' …' : ''}`;
 };
 
-const shown = (value: unknown, other: unknown): string | null =>
-  typeof value === 'string' && typeof other === 'string' ? editedPart(value, other) : asText(value);
+const edited = (value: unknown, other: unknown): unknown =>
+  typeof value === 'string' && typeof other === 'string' ? editedPart(value, other) : value;
 
 export const definitionChangeOf = async (
   db: Db,
@@ -60,10 +70,14 @@ export const definitionChangeOf = async (
     (await readProvenance(db, await findVersion(db, model, String(number)))).declaration;
   const [former, later] = [await declarationOf(champion), await declarationOf(next)];
 
-  const fields = differencesOf(former, later).map(({ field, before, after }) => ({
-    field,
-    before: shown(before, after),
-    after: shown(after, before),
-  }));
+  const fields = differencesOf(former, later).map(({ field, before, after }) => {
+    const [from, to] = [edited(before, after), edited(after, before)];
+    return {
+      field,
+      before: asText(from),
+      after: asText(to),
+      words: differenceWords({ field, before: from, after: to }),
+    };
+  });
   return { fields, endsTwoPeople: endsTwoPeople(former, later) };
 };

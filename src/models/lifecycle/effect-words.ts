@@ -2,11 +2,11 @@
 
 import { timeInBrazil } from '../../shared/brazil-time.ts';
 import { quantity } from '../../shared/wording/formats.ts';
+import type { Callers } from '../gate/callers.ts';
 import type { AucComparison } from '../gate/comparisons.ts';
 import { decimal, formatInteger, percent } from '../wording.ts';
-import type { Callers } from './callers.ts';
 
-const refusalWords = ({ requests, refused, unknown, lastRefusedAt }: Callers): string[] => {
+const refusalWords = ({ requests, refused, unknown, lastRefusedAt, ruleFields }: Callers): string[] => {
   if (requests === 0) {
     return ['Não há pedidos com que conferir.'];
   }
@@ -15,8 +15,9 @@ const refusalWords = ({ requests, refused, unknown, lastRefusedAt }: Callers): s
   const sentences: string[] = [];
   if (lastRefusedAt !== null) {
     const last = timeInBrazil.format(new Date(lastRefusedAt));
+    const how = ruleFields.length > 0 ? 'ou os encaminharia a uma pessoa' : 'com o erro 422';
     sentences.push(
-      `Ela rejeitaria ${formatInteger(refused)} de ${recent} (${percent(refused / requests)}), com o erro 422; o último é de ${last}.`,
+      `Ela rejeitaria ${formatInteger(refused)} de ${recent} (${percent(refused / requests)}), ${how}; o último é de ${last}.`,
     );
   }
   if (unknown > 0) {
@@ -27,7 +28,8 @@ const refusalWords = ({ requests, refused, unknown, lastRefusedAt }: Callers): s
 
 /** Empty if callers need change nothing. */
 export const callerWords = (callers: Callers): string[] => {
-  const { variables, features } = callers;
+  const { features } = callers;
+  const variables = [...callers.variables, ...callers.ruleFields];
   const sentences: string[] = [];
   if (variables.length > 0) {
     sentences.push(`Esta versão exige que os pedidos enviem também: ${variables.join(', ')}.`);

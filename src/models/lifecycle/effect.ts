@@ -2,24 +2,28 @@
 // have stored, so the API needs no access to the lake.
 
 import { z } from 'zod';
+import { ExpectedError } from '../../platform/errors.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { sum } from '../../shared/sum.ts';
+import { callersOf, callersSchema } from '../gate/callers.ts';
 import { aucComparisonSchema, readAucComparison, readPairing } from '../gate/comparisons.ts';
 import { enoughApplications } from '../monitoring/drift.ts';
-import { lastMonitoredMonth, readMonitoringResult } from '../monitoring/monitor.ts';
+import { lastMonitoredMonth, readMonitoredSwaps, readMonitoringResult } from '../monitoring/monitor.ts';
 import { rate } from '../monitoring/report.ts';
 import { cutOffFor, probabilityOf } from '../scorecard/calibration.ts';
+import type { Artefact } from '../training/artefact.ts';
 import { type Distribution, distributionSchema, recentDistribution } from '../training/distribution.ts';
+import { type SwapCounts, withSides } from '../training/swap-counts.ts';
 import { applicationsOf, readValidation, type Segment } from '../training/validation.ts';
 import type { ModelChange } from '../versions/approvals.ts';
 import { loadWithCutOff } from '../versions/cut-off.ts';
 import { objectionWords } from '../versions/objection-wording.ts';
 import { currentRoles } from '../versions/roles.ts';
 import { listVersions } from '../versions/versions.ts';
-import { callersOf, callersSchema } from './callers.ts';
 import { NoChampionError, type WantedCutOff } from './changes.ts';
 import { definitionChangeOf, definitionChangeSchema } from './definition-change.ts';
 import { callerWords, comparisonWords } from './effect-words.ts';
+import { swapSetOf, swapSetSchema } from './swap-set.ts';
 
 const policy = z.object({
   version: z.int(),
@@ -44,6 +48,11 @@ export const effectSchema = z
       .describe('Present if there are newer applications, which the champion scores at its next monitoring.'),
     before: policy.nullable().describe('Null if there is no champion.'),
     after: policy,
+    swapSet: swapSetSchema
+      .optional()
+      .describe(
+        'Absent without a champion, and until both sides have been counted by training or monitoring.',
+      ),
     comparison: aucComparisonSchema
       .optional()
       .describe('Both versions on loans that neither was trained on. Absent if they were not compared.'),
@@ -70,28 +79,51 @@ export const effectSchema = z
 
 export type Effect = z.output<typeof effectSchema>;
 
+/** The share of the recent applications that a cut-off should approve. */
+export type ApprovalTarget = { readonly approvalRate: number };
+
 /** Without a version, the champion stays. Without a cut-off, the version has the one that it would get. */
-export type Proposed = { readonly version?: number | undefined; readonly cutOff?: WantedCutOff | undefined };
+export type Proposed = {
+  readonly version?: number | undefined;
+  readonly cutOff?: WantedCutOff | ApprovalTarget | undefined;
+};
+
+/** The same recent applications before and after a change. */
+type Scored = {
+  readonly before: Distribution;
+  readonly after: Distribution;
+  readonly swaps?: SwapCounts | undefined;
+};
+
+const onBothSides = (scored: Distribution, swaps: SwapCounts | undefined): Scored => ({
+  before: scored,
+  after: scored,
+  swaps,
+});
 
 const monthsAtTraining = async (db: Db, model: string, number: number): Promise<readonly Segment[]> =>
   (await readValidation(db, { model, number }))?.months ?? [];
 
 /** The recent applications of a version's comparisons with later versions, which may have replaced it for a while. */
-const scoredInComparisons = async (db: Db, model: string, number: number): Promise<Distribution[]> => {
+const scoredInComparisons = async (db: Db, model: string, number: number): Promise<Scored[]> => {
   const later = (await listVersions(db, model)).filter((each) => each.number > number);
   const pairings = await Array.fromAsync(later, (each) => readPairing(db, model, number, each.number));
-  return pairings.flatMap((pairing) => pairing?.recent?.[0] ?? []);
+  return pairings.flatMap((pairing) =>
+    pairing?.recent ? onBothSides(pairing.recent[0], pairing.swaps && withSides(pairing.swaps, [0, 0])) : [],
+  );
 };
 
 /** A version's recent applications: those of its last monitoring or else comparison, unless they are older or too few. */
-const scoredByOne = async (db: Db, model: string, number: number): Promise<Distribution> => {
-  const trained = recentDistribution(await monthsAtTraining(db, model, number));
-  const needed = Math.min(enoughApplications, applicationsOf(trained.scores) / 2);
-  const hasEnough = ({ scores }: Distribution): boolean => applicationsOf(scores) >= needed;
-  const lastMonth = ({ to }: Distribution): string => to ?? '';
+const scoredByOne = async (db: Db, model: string, number: number): Promise<Scored> => {
+  const validation = await readValidation(db, { model, number });
+  const trained = onBothSides(recentDistribution(validation?.months ?? []), validation?.swaps);
+  const needed = Math.min(enoughApplications, applicationsOf(trained.after.scores) / 2);
+  const hasEnough = ({ after }: Scored): boolean => applicationsOf(after.scores) >= needed;
+  const lastMonth = ({ after }: Scored): string => after.to ?? '';
 
-  const monitored = (await readMonitoringResult(db, model))?.report.scores?.recent;
-  if (monitored) {
+  const result = await readMonitoringResult(db, model);
+  if (result?.number === number && result.report.scores) {
+    const monitored = onBothSides(result.report.scores.recent, await readMonitoredSwaps(db, model));
     return lastMonth(monitored) >= lastMonth(trained) && hasEnough(monitored) ? monitored : trained;
   }
 
@@ -99,21 +131,19 @@ const scoredByOne = async (db: Db, model: string, number: number): Promise<Distr
   return compared.find((each) => lastMonth(each) > lastMonth(trained) && hasEnough(each)) ?? trained;
 };
 
+/** The newest applications that a version has scored. */
+export const recentApplications = async (db: Db, model: string, number: number): Promise<Distribution> =>
+  (await scoredByOne(db, model, number)).after;
+
 /** The same recent applications, as each of two versions scores them. */
-const scoredByBoth = async (
-  db: Db,
-  model: string,
-  first: number,
-  second: number,
-): Promise<readonly [Distribution, Distribution]> => {
+const scoredByBoth = async (db: Db, model: string, first: number, second: number): Promise<Scored> => {
   if (first === second) {
-    const scored = await scoredByOne(db, model, first);
-    return [scored, scored];
+    return scoredByOne(db, model, first);
   }
 
-  const recent = (await readPairing(db, model, first, second))?.recent;
+  const { recent, swaps } = (await readPairing(db, model, first, second)) ?? {};
   if (recent) {
-    return recent;
+    return { before: recent[0], after: recent[1], swaps };
   }
 
   // Without a comparison that has them, use the months in which both trainings counted as many applications.
@@ -122,7 +152,51 @@ const scoredByBoth = async (
   const keyOf = ({ name, scores }: Segment): string => `${name} ${Math.round(applicationsOf(scores))}`;
   const isShared = (month: Segment): boolean =>
     [one, other].every((months) => months.some((each) => keyOf(each) === keyOf(month)));
-  return [recentDistribution(one.filter(isShared)), recentDistribution(other.filter(isShared))];
+  return {
+    before: recentDistribution(one.filter(isShared)),
+    after: recentDistribution(other.filter(isShared)),
+  };
+};
+
+/** The applications that a cut-off approves. The counts of earlier releases do not show referrals. */
+const approvedAt = ({ scores, approvable }: Distribution, cutOff: number): Distribution['scores'] =>
+  approvable?.filter(({ upTo }) => upTo >= cutOff) ?? scores.filter(({ score }) => score >= cutOff);
+
+export const approvalRateAt = (applications: Distribution, cutOff: number): number =>
+  applicationsOf(approvedAt(applications, cutOff)) / applicationsOf(applications.scores);
+
+export class UnreachableApprovalError extends ExpectedError {
+  constructor(highest: number) {
+    super(
+      `No cut-off approves more than ${(100 * highest).toFixed(1)} % of the recent applications, because the others are referred or knocked out. Choose a lower rate.`,
+    );
+  }
+}
+
+/**
+ * The highest cut-off that approves at least a share of the applications.
+ * @throws UnreachableApprovalError
+ */
+const cutOffApproving = (applications: Distribution, { approvalRate }: ApprovalTarget): number => {
+  for (let cutOff = applications.scores.at(-1)?.score ?? -1; cutOff >= 0; cutOff--) {
+    if (approvalRateAt(applications, cutOff) >= approvalRate) {
+      return cutOff;
+    }
+  }
+  throw new UnreachableApprovalError(approvalRateAt(applications, 0) || 0);
+};
+
+const pointsOf = (
+  { approve, calibration }: Artefact,
+  applications: Distribution,
+  wanted: Proposed['cutOff'],
+): number => {
+  if (typeof wanted !== 'object') {
+    return wanted ?? approve.from;
+  }
+  return 'probability' in wanted
+    ? cutOffFor(calibration, wanted.probability)
+    : cutOffApproving(applications, wanted);
 };
 
 /** Whether the monitoring of a former champion has seen later applications than these. */
@@ -133,6 +207,7 @@ const lacksNewerMonths = async (db: Db, model: string, { to }: Distribution): Pr
  * Returns the cut-off, approval rate and predicted defaults before and after a change. For another version, it also
  * compares the AUC and the definitions, and says what callers must add.
  * @throws NoChampionError if there is neither a champion nor a proposed version
+ * @throws UnreachableApprovalError
  */
 export const effectOf = async (db: Db, model: string, proposed: Proposed): Promise<Effect> => {
   const { champion } = await currentRoles(db, model);
@@ -141,24 +216,24 @@ export const effectOf = async (db: Db, model: string, proposed: Proposed): Promi
     throw new NoChampionError(model);
   }
 
-  const policyOf = async (version: number, { scores, approvable }: Distribution, wanted?: WantedCutOff) => {
-    const { approve, calibration } = await loadWithCutOff(db, model, version);
-    const cutOff =
-      typeof wanted === 'object' ? cutOffFor(calibration, wanted.probability) : (wanted ?? approve.from);
-    // The counts of earlier releases do not show referrals.
-    const approved =
-      approvable?.filter(({ upTo }) => upTo >= cutOff) ?? scores.filter(({ score }) => score >= cutOff);
+  const policyOf = async (version: number, applications: Distribution, wanted?: Proposed['cutOff']) => {
+    const artefact = await loadWithCutOff(db, model, version);
+    const { calibration } = artefact;
+    const cutOff = pointsOf(artefact, applications, wanted);
+    const approved = approvedAt(applications, cutOff);
     const defaults = sum(approved.map((each) => each.applications * probabilityOf(calibration, each.score)));
 
     return {
       version,
       cutOff,
-      approvalRate: scores.length > 0 ? applicationsOf(approved) / applicationsOf(scores) : null,
+      approvalRate: applications.scores.length > 0 ? approvalRateAt(applications, cutOff) : null,
       defaultRate: approved.length > 0 ? defaults / applicationsOf(approved) : null,
     };
   };
 
-  const [before, after] = await scoredByBoth(db, model, champion ?? next, next);
+  const { before, after, swaps } = await scoredByBoth(db, model, champion ?? next, next);
+  const former = champion === undefined ? null : await policyOf(champion, before);
+  const later = await policyOf(next, after, proposed.cutOff);
   const comparison = await readAucComparison(db, { model, number: next }, champion);
   const awaitsMonitoring = champion === next && (await lacksNewerMonths(db, model, after));
   const replaces = champion !== undefined && champion !== next;
@@ -169,8 +244,9 @@ export const effectOf = async (db: Db, model: string, proposed: Proposed): Promi
     from: after.from,
     to: after.to,
     ...(awaitsMonitoring && { awaitsMonitoring }),
-    before: champion === undefined ? null : await policyOf(champion, before),
-    after: await policyOf(next, after, proposed.cutOff),
+    before: former,
+    after: later,
+    ...(former && swaps && { swapSet: swapSetOf(swaps, { before: former.cutOff, after: later.cutOff }) }),
     ...(comparison && { comparison }),
     ...(callers && { callers: { ...callers, words: callerWords(callers) } }),
     ...(replaces && { definition: await definitionChangeOf(db, model, champion, next) }),

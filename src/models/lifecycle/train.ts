@@ -14,14 +14,14 @@ import { judge, notComparedInTraining, objectionsTo } from '../gate/objections.t
 import { isPromotedByGate } from '../monitoring/retraining.ts';
 import { type FittedVersion, fitVersion } from '../training/fit-version.ts';
 import { importedModelOf, readImportedModel } from '../training/imported-model.ts';
-import { currentSnapshots, gatherPeople, type TrainingAsOf } from '../training/people.ts';
+import { currentSnapshots, gatherPeople, queriesOf, type TrainingAsOf } from '../training/people.ts';
 import type { TrainDeps } from '../training/train-deps.ts';
 import { storeValidation, validate } from '../training/validation.ts';
 import { needsTwoPeople } from '../versions/approvals.ts';
 import { withInheritedCutOff } from '../versions/cut-off.ts';
 import { objectionText } from '../versions/objection-wording.ts';
 import { changesBeyondWording, scoreAlike } from '../versions/rewording.ts';
-import { addChallenger, currentRoles, lockRoles, promote, type Role } from '../versions/roles.ts';
+import { addChallenger, currentRoles, isRetired, lockRoles, promote, type Role } from '../versions/roles.ts';
 import {
   listVersions,
   loadArtefact,
@@ -31,7 +31,6 @@ import {
   type TrainedVersion,
   type Version,
 } from '../versions/versions.ts';
-import { callersOf } from './callers.ts';
 import { pinSnapshots } from './training-snapshots.ts';
 
 export const trainKind = 'model_train';
@@ -72,7 +71,7 @@ const compareWithOthers = async (
 
   const stored = await loadTrained(pool, model, champion);
   try {
-    if (!hasVariablesOf(declaration, stored.artefact)) await gatherForBoth(deps, stored, trained, signal);
+    if (!hasVariablesOf(declaration, stored.artefact)) await gatherForBoth(deps, stored, trained, { signal });
   } catch (error) {
     // A champion whose data are gone must stay replaceable. The gate objects to the missing comparison.
     if (signal.aborted || !(error instanceof ExpectedError)) throw error;
@@ -83,23 +82,22 @@ const compareWithOthers = async (
 
 /**
  * Makes a new version the challenger or the champion if it passes the promotion gate. The gate is evaluated
- * again here, because the champion may have changed during training. A version that would refuse recent requests
- * awaits a person.
+ * again here, because the champion may have changed during training. A version that only awaits its callers
+ * becomes the challenger, and one of a retired model gets no role.
  */
 const assignRole = async (
   deps: TrainDeps,
   tx: Tx,
   { version, declaration }: { version: Version; declaration: ModelDeclaration },
   given: { by: string; reason: string; at: Date },
-): Promise<Role | null> => {
+): Promise<Exclude<Role, 'retired'> | null> => {
   await lockRoles(tx, version.model);
   const isAutomatic = isPromotedByGate(declaration, given.reason);
   const { objections, settled, champion } = await judge(tx, version, { isAutomatic });
-  if (objections.length > 0 || settled.length > 0) return null;
+  const isSound = objections.every(({ code }) => code === 'callers') && settled.length === 0;
+  if (!isSound || (await isRetired(tx, version.model))) return null;
 
-  const refusesRequests = async (): Promise<boolean> =>
-    champion !== undefined && (await callersOf(tx, version.model, champion, version.number)).refused > 0;
-  if (isAutomatic && !(await needsTwoPeople(tx, version, declaration)) && !(await refusesRequests())) {
+  if (isAutomatic && objections.length === 0 && !(await needsTwoPeople(tx, version, declaration))) {
     await promote(deps, tx, version, given);
     return 'champion';
   }
@@ -152,6 +150,8 @@ const fitAnew = async (
   declaration: ModelDeclaration,
   signal: AbortSignal,
 ): Promise<Fit> => {
+  await deps.refreshSources(queriesOf(declaration));
+
   const moment = { asOf, snapshots: await currentSnapshots(deps, declaration) };
   const imported = await readImportedModel(declaration);
   return { moment, fitted: await fitVersion(deps, declaration, { moment, imported, signal }) };
@@ -205,7 +205,7 @@ export const trainModel = (
           by: given.by,
           at: run.at,
         });
-        let role: Role | null = null;
+        let role: Exclude<Role, 'retired'> | null = null;
         if (isNew) {
           await storeValidation(tx, version, validation);
           for (const [other, pairing] of pairings)

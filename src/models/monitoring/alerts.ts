@@ -77,16 +77,13 @@ const qualityAlert = (month: string, what: string, drift: Drift): ModelAlert[] =
   return [];
 };
 
-/** No variable can have this name. */
-export const stallSubject = '(contracts)';
-
-/** Only a warning, because a closed book whose last loans were shorter looks the same. */
-export const stallAlert = (lastDay: string): ModelAlert => ({
-  name: 'quality',
+/** Only a warning, because the figures are right as far as they go, and a closed book has no later defaults. */
+export const lateOutcomesAlert = (knownUntil: string): ModelAlert => ({
+  name: 'late_outcomes',
   severity: 'warning',
-  month: `${lastDay.slice(0, 7)}-01`,
-  subject: stallSubject,
-  words: `Nenhum contrato ou inadimplência no lake depois de ${dayWords(lastDay)}; se a carga parou, os contratos então em aberto contam como bons`,
+  month: `${knownUntil.slice(0, 7)}-01`,
+  subject: 'inadimplencia',
+  words: `A inadimplência só é conhecida até ${dayWords(knownUntil)}; os contratos então em aberto ainda não contam`,
 });
 
 /** Missing or new values explain a drift, and are reported instead. A drift that is `open` has not ended, so it stays. */
@@ -94,16 +91,18 @@ export const driftAlert = (month: string, drift: Drift, open: readonly ModelAler
   const { variable, reason, pooledSince } = drift;
   const what = pooledSince ? `${reason} (meses somados desde ${monthText(pooledSince)})` : reason;
   const quality = qualityAlert(month, what, drift);
-  const isOpen = open.some(({ name, subject }) => name === 'drift' && subject === variable);
+  const isOpen = open.some(({ variables }) => variables?.includes(variable));
 
   return quality.length > 0 && !isOpen ? quality : [...quality, ...psiAlert(month, variable, what, drift)];
 };
+
+type Psi = Pick<MonthFigures, 'psi' | 'psiLimit'>;
 
 export const psiAlert = (
   month: string,
   subject: string,
   what: string,
-  { psi, psiLimit }: { psi: number | null; psiLimit: number },
+  { psi, psiLimit }: Psi,
 ): ModelAlert[] => {
   if (psi === null || psi <= psiLimit) return [];
   const words = `${what}: PSI ${decimal(psi)}, limite ${decimal(psiLimit)}`;
@@ -112,20 +111,49 @@ export const psiAlert = (
   ];
 };
 
-/** Derives a model's alerts from its monthly figures (oldest first) and the drift of the newest one. */
+/** The most shifts that an alert spells out. The report has all. */
+const maxShifts = 5;
+
+/** Joins the shifts of the score and of the variables, which usually have one cause, into one alert. */
+export const withOneDrift = (alerts: readonly ModelAlert[]): ModelAlert[] => {
+  const isCritical = ({ severity }: ModelAlert): number => Number(severity === 'critical');
+  const shifts = alerts
+    .filter(({ name }) => name === 'drift')
+    .sort((one, next) => isCritical(next) - isCritical(one));
+  const [worst] = shifts;
+  if (!worst) {
+    return [...alerts];
+  }
+
+  const texts = shifts.slice(0, maxShifts).map(({ words }) => words);
+  const more = shifts.length > maxShifts ? `; e mais ${shifts.length - maxShifts}` : '';
+  const drift: ModelAlert = {
+    name: 'drift',
+    severity: worst.severity,
+    month: worst.month,
+    subject: 'propostas',
+    variables: [...new Set(shifts.map(({ subject }) => subject))],
+    words: `O perfil dos pedidos mudou. ${texts.join('; ')}${more}`,
+  };
+  return [...alerts.filter(({ name }) => name !== 'drift'), drift];
+};
+
+/**
+ * Derives a model's alerts from its monthly figures (oldest first) and the drift of the newest applications.
+ * @param score the PSI of those applications' scores, if there are any
+ */
 export const alertsOf = (
   months: readonly MonthFigures[],
   drift: readonly Drift[],
-  open: readonly ModelAlert[] = [],
+  { score, open = [] }: { score?: Psi | undefined; open?: readonly ModelAlert[] } = {},
 ): ModelAlert[] => {
   const newest = months.at(-1);
   if (!newest) return [];
 
-  const openInLake = open.filter(({ source }) => source === undefined);
   return [
     ...outcomeAlerts(months),
     ...maturedPartAlerts(months),
-    ...psiAlert(newest.month, 'pontuacao', 'O perfil dos pedidos mudou', newest),
-    ...drift.flatMap((each) => driftAlert(newest.month, each, openInLake)),
+    ...(score ? psiAlert(newest.month, 'pontuacao', 'Pontuação', score) : []),
+    ...drift.flatMap((each) => driftAlert(newest.month, each, open)),
   ];
 };

@@ -1,13 +1,14 @@
 import { ExpectedError } from '../../platform/errors.ts';
 import { sum } from '../../shared/sum.ts';
 import { asRival } from '../features/rivals.ts';
-import { type RecentScores, scoreRecent } from '../gate/comparisons.ts';
+import { type Preview, scoreRecent } from '../gate/comparisons.ts';
 import { gatherForBoth } from '../gate/gather-both.ts';
 import { unseenRows } from '../gate/unseen-rows.ts';
 import { bandsOfCells, type Cell, compareScores } from '../scorecard/compare.ts';
 import { ks, peopleOf, totalOf } from '../scorecard/counts.ts';
 import { comparisonCells } from '../training/evaluation.ts';
-import { currentSnapshots, type PeopleDeps } from '../training/people.ts';
+import { currentSnapshots, queriesOf } from '../training/people.ts';
+import type { TrainDeps } from '../training/train-deps.ts';
 import type { TrainedVersion } from '../versions/versions.ts';
 import type { Report, Side } from './report.ts';
 
@@ -19,20 +20,22 @@ type Contest = {
 
 /** Scores today's applications, as the challenger's definition selects them, with both versions. */
 const scoreBoth = async (
-  deps: PeopleDeps,
+  deps: TrainDeps,
   { champion, challenger, asOf }: Contest,
   signal: AbortSignal,
-): Promise<{ cells: Cell[]; recent: RecentScores }> => {
+): Promise<{ cells: Cell[]; preview: Preview }> => {
   const { declaration, artefact } = challenger;
+  await deps.refreshSources(queriesOf(declaration));
+
   const rival = asRival(champion.artefact, declaration);
   const features = [...(declaration.features ?? []), ...(rival.features ?? [])];
   const moment = { asOf, snapshots: await currentSnapshots(deps, { ...declaration, features }) };
-  await gatherForBoth(deps, champion, { ...challenger, moment }, signal);
+  await gatherForBoth(deps, champion, { ...challenger, moment }, { awaitsDefaults: true, signal });
 
   const { isUnseen } = await unseenRows(deps, champion, { declaration, moment }, signal);
   return {
     cells: await comparisonCells(deps, rival, artefact, isUnseen),
-    recent: await scoreRecent(deps, rival, artefact),
+    preview: await scoreRecent(deps, rival, artefact),
   };
 };
 
@@ -65,13 +68,13 @@ const comparisonOf = (cells: readonly Cell[], contest: Contest): Report['compari
  * @returns undefined if the challenger's definition no longer fits its tables, which must not stop the champion's monitoring
  */
 export const compareChallenger = async (
-  deps: PeopleDeps,
+  deps: TrainDeps,
   contest: Contest,
   signal: AbortSignal,
-): Promise<{ comparison: Report['comparison']; recent: RecentScores } | undefined> => {
+): Promise<{ comparison: Report['comparison']; preview: Preview } | undefined> => {
   const scored = await scoreBoth(deps, contest, signal).catch((error: unknown) => {
     if (error instanceof ExpectedError && !signal.aborted) return undefined;
     throw error;
   });
-  return scored && { comparison: comparisonOf(scored.cells, contest), recent: scored.recent };
+  return scored && { comparison: comparisonOf(scored.cells, contest), preview: scored.preview };
 };

@@ -1,7 +1,6 @@
 // A finding is what an alert of a monitoring run is about. It stays the same from run to run, while its months and
 // figures change.
 
-import { stallSubject } from './alerts.ts';
 import type { ModelAlert } from './report.ts';
 
 export const isSameFinding = (one: ModelAlert, other: ModelAlert): boolean =>
@@ -25,11 +24,9 @@ const titleOf = ({ name, subject, source }: ModelAlert): string => {
     auc: 'A AUC caiu',
     default_rate: 'A inadimplência não é a esperada',
     early_defaults: 'A inadimplência dos contratos recentes subiu',
-    quality:
-      subject === stallSubject
-        ? 'Os contratos deixaram de chegar'
-        : `Há valores ausentes ou novos em ${subject}`,
-    drift: `A distribuição de ${subject} mudou`,
+    late_outcomes: 'As inadimplências deixaram de chegar',
+    quality: `Há valores ausentes ou novos em ${subject}`,
+    drift: 'O perfil dos pedidos mudou',
     volume: 'O volume de propostas mudou',
     approval_rate: 'A taxa de aprovação mudou',
     portfolio: portfolioTitles[subject] ?? subject,

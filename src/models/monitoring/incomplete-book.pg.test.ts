@@ -41,37 +41,37 @@ test('contracts that are a month late are no finding', async () => {
   expect(report.alerts.filter(({ severity }) => severity === 'critical')).toEqual([]);
 });
 
-test('stalled contracts draw a warning, start no retraining, and change no figure', async () => {
-  await load(withContractsUntil('2026-03-28'));
+/** The book with a servicing file of this day. Applications and contracts go on. */
+const withDefaultsUntil = (day: string) =>
+  granted.map((row) => ({
+    ...row,
+    data_inadimplencia:
+      row.data_inadimplencia && row.data_inadimplencia <= day ? row.data_inadimplencia : null,
+  }));
 
-  const { report, retraining } = await monitor();
-  expect(report.alerts.filter(({ name }) => name === 'quality')).toMatchObject([
-    { severity: 'warning', words: expect.stringContaining('depois de 28/03/2026') },
+test('with a late servicing file, the later months have no outcome, and a warning names the day', async () => {
+  await load(withDefaultsUntil('2026-03-28'));
+
+  const { report, retrain } = await monitor();
+  expect(report.alerts).toMatchObject([
+    { name: 'late_outcomes', severity: 'warning', words: expect.stringContaining('até 28/03/2026') },
   ]);
-  expect(report.figures.findLast(({ real }) => real).month).toBe('2026-03-01');
-  expect(retraining).toMatch(/^not due.*too few defaults do not count/);
+  expect(report.figures.findLast(({ real }) => real).month).toBe('2025-09-01');
+  expect(report.figures.at(-2).defaultsByAge).toEqual([]);
+  expect(retrain).toBeNull();
 });
 
-test('a version that was trained on them gets a notice, whose advice works', async () => {
-  const advice = 'or train with --as-of 2026-03-28';
+test('a version that is trained on it learns from the same loans as one trained on that day', async () => {
   await desk.define({ ...bookModel, name: 'parado' });
 
-  const { notices, objectionIds } = await desk.model('train', 'parado', ...asOf);
-  expect(notices.join()).toContain(advice);
-  expect(objectionIds).not.toContain('stalled');
-
-  const promotion = await desk.runAs(
-    'ana',
-    'promote',
-    'parado',
-    '1',
-    '--reason',
-    'x',
-    '--overrule',
-    'backtest',
-  );
-  expect(promotion.stderr).toContain(advice);
-  expect(await desk.text('train', 'parado', '--as-of', '2026-03-28')).not.toContain(advice);
+  const late = await desk.model('train', 'parado', ...asOf);
+  const then = await desk.model('train', 'parado', '--as-of', '2026-03-28');
+  expect(late.evaluation).toMatchObject({
+    people: then.evaluation.people,
+    bad: then.evaluation.bad,
+    auc: then.evaluation.auc,
+  });
+  expect(late.notices.join()).toContain('defaults are known only until 2026-03-28');
 });
 
 /** A book that ended in 2023, and whose last loans were shorter. */
@@ -93,12 +93,25 @@ const closedBook = (name: string) => {
   };
 };
 
-test('a closed book that looks stalled is still promoted by the gate, with a notice', async () => {
-  await desk.define({ ...closedBook('curto'), promote: 'gate' });
+test.each([
+  [undefined, 7_920],
+  ['2025-01-01', 12_000],
+  ["SELECT TIMESTAMPTZ '2024-01-01 01:00:00Z'", 6_160],
+])(
+  'in a closed book whose `defaultsKnownUntil` is %s, %d loans have matured',
+  async (defaultsKnownUntil, people) => {
+    await desk.define({ ...closedBook('curto'), defaultsKnownUntil });
 
-  const output = await desk.text('train', 'curto', ...asOf);
-  expect(output).toContain('it is now the champion');
-  expect(output).toContain('`contracts` has no contract or default after 2024-');
+    expect((await desk.model('train', 'curto', ...asOf)).evaluation.people).toBe(people);
+  },
+);
+
+test('a `defaultsKnownUntil` that gives no date stops the training', async () => {
+  await desk.define({ ...closedBook('curto'), defaultsKnownUntil: 'SELECT NULL::DATE' });
+
+  await expect(desk.model('train', 'curto')).rejects.toThrow(
+    'expected the query to return one date, found none',
+  );
 });
 
 test('such a book is retrained when its champion is a year old, at most once a month', async () => {
@@ -164,7 +177,7 @@ test("the committee's report marks provisional results, and names the baseline o
   await desk.text('report', 'livro', '--monitoring', '--output', file);
   const page = await readFile(file, 'utf8');
   expect(page.match(/\d†/g)).toHaveLength(6);
-  expect(page).toContain('todas as propostas de 01/2025 a 08/2025');
+  expect(page).toContain('todas as propostas de 11/2025 a 02/2026');
 });
 
 test('after a rollback, a preview uses the newest applications that the version scored, and says if there are newer ones', async () => {

@@ -61,13 +61,7 @@ export const liveAlerts = (
       ? []
       : [
           ...approvalAlert(month, recent),
-          ...psiAlert(month, 'pontuacao', 'A distribuição das pontuações mudou', recent),
-          ...recent.drift.flatMap((each) =>
-            driftAlert(
-              month,
-              each,
-              open.filter(({ source }) => source === 'decisions'),
-            ),
-          ),
+          ...psiAlert(month, 'pontuacao', 'Pontuação', recent),
+          ...recent.drift.flatMap((each) => driftAlert(month, each, open)),
         ]),
   ].map((alert) => ({ ...alert, source: 'decisions', words: `Decisões ao vivo: ${alert.words}` }));

@@ -2,13 +2,15 @@ import { stageJson } from '../../lake/lake.ts';
 import { allRows } from '../../platform/duckdb/session.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { minIdAt } from '../../shared/ids.ts';
+import { failedRules } from '../knock-outs/rules.ts';
 import type { Person } from '../scorecard/scorecard.ts';
 import { type PeopleDeps, people } from '../training/people.ts';
 import { approvalSql } from '../training/referral.ts';
 import type { Scores } from '../training/scores.ts';
-import { driftOf, firstUnseenMonth, type Watched } from './drift.ts';
+import { driftOf, inBaselineSql, type Watched } from './drift.ts';
 import { scorePsi } from './figures.ts';
 import type { Drift, Live } from './report.ts';
+import { rulesInDecisions } from './rule-figures.ts';
 
 const dayMs = 86_400_000;
 
@@ -73,19 +75,18 @@ const variableDrift = async (
 };
 
 /**
- * Returns the share of the training months' applicants that today's cut-off would approve, or null if those
+ * Returns the share of the baseline's applicants that today's cut-off would approve, or null if those
  * months are no longer in the data.
  */
 const expectedApproval = async (
   { session }: PeopleDeps,
   watched: Watched,
-  { score, card }: Scores,
+  scores: Scores,
 ): Promise<number | null> => {
-  const { artefact } = watched;
   const [row] = await allRows(
     session.connection,
-    `SELECT weighted_avg(${approvalSql({ ...artefact, card }, score)}::INT, _amostra) AS taxa
-     FROM ${people} WHERE _mes < ${firstUnseenMonth(watched)}`,
+    `SELECT weighted_avg(${approvalSql(watched.artefact, scores)}::INT, _amostra) AS taxa
+     FROM ${people} WHERE ${inBaselineSql(watched)}`,
   );
   return (row?.['taxa'] as number | null) ?? null;
 };
@@ -143,13 +144,16 @@ export const measureLive = async (
   const { artefact } = watched;
   const { days, rows } = await recentDecisions(deps.pool, scope);
   const shareOf = (holds: (row: Decision) => boolean): number => rows.filter(holds).length / rows.length;
+  const isApprovable = ({ score, referred, variables }: Decision): boolean =>
+    !referred && score >= artefact.approve.from && failedRules(artefact, variables).length === 0;
+
   const recent =
     rows.length === 0
       ? null
       : {
           days,
           decisions: rows.length,
-          approvalRate: shareOf(({ score, referred }) => !referred && score >= artefact.approve.from),
+          approvalRate: shareOf(isApprovable),
           expectedApprovalRate: await expectedApproval(deps, watched, scores),
           referralRate: shareOf(({ referred }) => referred),
           ...scorePsi(
@@ -157,6 +161,12 @@ export const measureLive = async (
             artefact,
           ),
           drift: await variableDrift(deps, watched, rows),
+          ...(artefact.knockOuts && {
+            knockOuts: rulesInDecisions(
+              artefact.knockOuts,
+              rows.map(({ variables }) => variables),
+            ),
+          }),
         };
   return { volume, recent, months: await monthsOf(deps.pool, scope) };
 };

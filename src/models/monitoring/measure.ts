@@ -1,11 +1,12 @@
 import { isDeepStrictEqual } from 'node:util';
 import { allRows, quoteName } from '../../platform/duckdb/session.ts';
 import { groupsOf } from '../definition/declaration.ts';
-import { newestMaturedSql } from '../training/evaluation.ts';
+import { areDefaultsLate } from '../training/known-defaults.ts';
 import { lastDueMonth } from '../training/outcome.ts';
 import {
   currentSnapshots,
   gatherPeople,
+  newestMaturedSql,
   type PeopleDeps,
   people,
   type TrainingAsOf,
@@ -14,14 +15,14 @@ import {
 import { dateSql } from '../training/periods.ts';
 import { approvalSql } from '../training/referral.ts';
 import { type Scores, scoresOf } from '../training/scores.ts';
-import { findStall } from '../training/stall.ts';
 import { scoringDeclaration, type TrainedVersion } from '../versions/versions.ts';
-import { alertsOf, stallAlert } from './alerts.ts';
-import { firstUnseenMonth, newestDriftOf } from './drift.ts';
+import { alertsOf, lateOutcomesAlert } from './alerts.ts';
+import { afterBaselineSql, firstUnseenMonth, newestDriftOf, scoreDriftOf } from './drift.ts';
 import { figuresOf, maturedPartOf, type ScoredPeople } from './figures.ts';
 import { oncePerFinding } from './findings.ts';
 import { recentMonths } from './recent-months.ts';
 import type { Report } from './report.ts';
+import { rulesInLake } from './rule-figures.ts';
 import { type DefaultsContext, defaultAlerts } from './vintages/default-alerts.ts';
 import { portfolioAlerts } from './vintages/portfolio-alerts.ts';
 import { ageFigures } from './vintages/progress.ts';
@@ -69,26 +70,28 @@ export const countBy = async (
 /**
  * Loads today's applicants into the DuckDB session, with the definition that a version was trained from. In a data set
  * without dates, rows added since its snapshots count as applications of this month.
+ * @returns the day up to which loans have matured
  */
 const gatherCurrent = async (
   deps: PeopleDeps,
   version: TrainedVersion,
   now: TrainingAsOf,
   signal?: AbortSignal,
-): Promise<void> => {
+): Promise<string> => {
   const { connection } = deps.session;
   const { artefact, moment: trained } = version;
   const declaration = scoringDeclaration(version);
   const options = { algorithm: artefact.algorithm ?? 1, signal };
-  await gatherPeople(deps, declaration, now, options);
+  const { knownUntil } = await gatherPeople(deps, declaration, now, { ...options, awaitsDefaults: true });
 
   const [row] = await allRows(connection, `SELECT max(_mes) = ${undatedMonth} AS sem_data FROM ${people}`);
-  if (row?.['sem_data'] !== true || isDeepStrictEqual(now.snapshots, trained.snapshots)) return;
+  if (row?.['sem_data'] !== true || isDeepStrictEqual(now.snapshots, trained.snapshots)) return knownUntil;
 
   await gatherPeople(deps, declaration, trained, { ...options, into: 'conhecidas' });
   await connection.run(
     `UPDATE ${people} SET _mes = date_trunc('month', ${dateSql(now.asOf)}) WHERE _chave NOT IN (SELECT _chave FROM conhecidas)`,
   );
+  return knownUntil;
 };
 
 /** Returns each month's share of applications for which the SQL condition holds. */
@@ -108,22 +111,18 @@ const sharesByMonth = async (
 export const measure = async (
   deps: PeopleDeps,
   version: TrainedVersion,
-  { asOf, errors, open }: Omit<DefaultsContext, 'calibration'>,
+  { asOf, errors, open }: Pick<DefaultsContext, 'errors' | 'open'> & { readonly asOf: string },
   signal?: AbortSignal,
 ): Promise<{ report: Omit<Report, 'comparison'>; scores: Scores }> => {
   const { artefact, declaration } = version;
   const champion = { artefact, trainedAsOf: version.moment.asOf };
-  await gatherCurrent(deps, version, { asOf, snapshots: await currentSnapshots(deps, declaration) }, signal);
+  const now = { asOf, snapshots: await currentSnapshots(deps, declaration) };
+  const knownUntil = await gatherCurrent(deps, version, now, signal);
 
-  const stalledOn = await findStall(deps.session, declaration, asOf);
-
-  const { score, isFresh, card } = await scoresOf(deps, artefact);
+  const trained = await scoresOf(deps, artefact);
   // Applicants whose outcome had not matured at training time also count as out of sample.
-  const scores = {
-    score,
-    card,
-    isFresh: artefact.onnx ? isFresh : `(${isFresh} OR _mes >= ${firstUnseenMonth(champion)})`,
-  };
+  const isFresh = `(${trained.isFresh} OR _mes >= ${firstUnseenMonth(champion)})`;
+  const scores = artefact.onnx ? trained : { ...trained, isFresh };
   const hasContracts = declaration.contracts !== undefined;
   const refusals = await allRows(
     deps.session.connection,
@@ -134,19 +133,19 @@ export const measure = async (
 
   const { calibration } = artefact;
   // A table that records no refusals always shows 100 %, so the model's own approval is judged instead.
-  const isApprovedByModel = approvalSql({ ...artefact, card }, score);
+  const isApprovedByModel = approvalSql(artefact, scores);
   const decided = hasApprovals ? undefined : isApprovedByModel;
   const isApproved = decided ?? '_aprovada';
   const months = await countBy(deps, '_mes', scores, { where: `_mes > ${undatedMonth}`, isApproved });
   const vintages = await readVintages(deps, { ...scores, calibration, hasContracts, decided });
   const modelApproval = await sharesByMonth(deps, isApprovedByModel);
-  const lastDue = lastDueMonth({ asOf, months: artefact.months });
+  const lastDue = lastDueMonth({ asOf: knownUntil, months: artefact.months });
   const figures = [...months].map(([month, some]) => ({
     month: month ?? '',
     ...figuresOf(some, artefact, { hasContracts }),
     modelApprovalRate: modelApproval.get(month),
     ...(month !== null && month <= lastDue && maturedPartOf(some, artefact)),
-    ...ageFigures(vintages, month ?? '', { asOf, months: artefact.months, hasContracts }),
+    ...ageFigures(vintages, month ?? '', { asOf, knownUntil, months: artefact.months, hasContracts }),
   }));
   const groups: Report['groups'] = [];
   for (const group of groupsOf(declaration)) {
@@ -156,12 +155,14 @@ export const measure = async (
     }))
       groups.push({ group, value, ...figuresOf(some, artefact, { hasContracts }) });
   }
-  const drift = await newestDriftOf(deps, champion, recentMonths(figures, asOf));
+  const drift = await newestDriftOf(deps, champion, recentMonths(figures, asOf), asOf);
+  const isNewest = `_mes = (SELECT max(_mes) FROM ${people}) AND ${afterBaselineSql(champion, asOf)}`;
+  const score = await scoreDriftOf(deps, artefact, scores, isNewest);
 
   const alerts = oncePerFinding([
-    ...(stalledOn ? [stallAlert(stalledOn)] : []),
-    ...alertsOf(figures, drift, open),
-    ...defaultAlerts(vintages, { asOf, calibration, errors, open }),
+    ...(areDefaultsLate(knownUntil, asOf) ? [lateOutcomesAlert(knownUntil)] : []),
+    ...alertsOf(figures, drift, { score, open }),
+    ...defaultAlerts(vintages, { knownUntil, calibration, errors, open }),
     ...portfolioAlerts(vintages, {
       asOf,
       hasContracts,
@@ -169,5 +170,11 @@ export const measure = async (
       modelApproval: isGrantedOnly ? modelApproval : undefined,
     }),
   ]);
-  return { scores, report: { asOf, hasApprovals, alerts, figures, drift, groups } };
+  const context = {
+    asOf,
+    measuredCutOff: artefact.approve.from,
+    ...(hasContracts && { defaultsKnownUntil: knownUntil }),
+    ...(artefact.knockOuts && { knockOuts: await rulesInLake(deps, scores) }),
+  };
+  return { scores, report: { ...context, hasApprovals, alerts, figures, drift, groups } };
 };

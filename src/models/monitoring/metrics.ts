@@ -2,7 +2,7 @@ import { type GaugeDeps, queriedGauge } from '../../platform/postgres/queried-ga
 import { currentReports } from './current-reports.ts';
 
 /**
- * A change of champion ends the findings about the former one, but not those about the lake's applications.
+ * A change of champion ends the findings about the former one, but not those about the lake's data. A retirement ends all.
  * Release 0.9 gave alerts no title. Its critical ones share one series, and its warnings wait for the next run.
  */
 const findingsSql = `SELECT DISTINCT model, sent_as AS severity, CASE WHEN title IS NULL THEN '' ELSE name END AS finding,
@@ -11,7 +11,8 @@ const findingsSql = `SELECT DISTINCT model, sent_as AS severity, CASE WHEN title
     jsonb_to_recordset(report -> 'alerts') AS alert (name text, severity text, title text, source text, escalated boolean),
     unnest(CASE WHEN escalated THEN ARRAY['warning', severity] ELSE ARRAY[severity] END) AS sent_as
   WHERE (title IS NOT NULL OR severity = 'critical')
-    AND (model IN (SELECT model FROM ${currentReports} w) OR (name IN ('volume', 'drift', 'quality') AND source IS NULL))`;
+    AND (model IN (SELECT model FROM ${currentReports} w) OR (name IN ('volume', 'quality', 'late_outcomes') AND source IS NULL))
+    AND model IN (SELECT model FROM model_roles WHERE role = 'champion' AND upper_inf(during))`;
 
 /** No command declines a version, so one that nobody promotes stops waiting after 30 days. */
 const awaitingSql = `SELECT v.model, v.number::text AS version, 1 AS value

@@ -5,13 +5,16 @@ import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { endOfDay } from '../../shared/local-days.ts';
 import { notifyArea } from '../events.ts';
 import { storeRecentScores } from '../gate/comparisons.ts';
-import { readRecentDistribution, trainingDistribution } from '../training/distribution.ts';
+import { baselineDistribution, readRecentDistribution } from '../training/distribution.ts';
+import { queriesOf } from '../training/people.ts';
 import type { Scores } from '../training/scores.ts';
+import { countSwaps, type SwapCounts } from '../training/swap-counts.ts';
 import type { TrainDeps } from '../training/train-deps.ts';
 import { readValidation } from '../training/validation.ts';
 import { loadWithCutOff } from '../versions/cut-off.ts';
 import { currentRoles } from '../versions/roles.ts';
 import { findVersion, listVersions, loadTrained, type TrainedVersion } from '../versions/versions.ts';
+import { withOneDrift } from './alerts.ts';
 import { compareChallenger } from './challenger.ts';
 import { currentReports } from './current-reports.ts';
 import { isSameFinding, withEscalations, withTitles } from './findings.ts';
@@ -20,7 +23,7 @@ import { liveAlerts } from './live-alerts.ts';
 import { measure } from './measure.ts';
 import type { ModelAlert, Report } from './report.ts';
 import { decideRetraining, type Retraining } from './retraining.ts';
-import { replaceScoreCounts, writeScoreCounts } from './score-counts.ts';
+import { writeScoreCounts } from './score-counts.ts';
 
 export const monitorKind = 'model_watch';
 
@@ -36,10 +39,19 @@ export type MonitoringResult = {
 /** The last result for the current champion; undefined if it has not been measured. */
 export const readMonitoringResult = async (db: Db, model: string): Promise<MonitoringResult | undefined> => {
   const { rows } = await db.query<MonitoringResult>(
-    `SELECT number, measured_at AS "measuredAt", report, retrain FROM ${currentReports} w WHERE model = $1`,
+    `SELECT number, measured_at AS "measuredAt", report - 'swaps' AS report, retrain FROM ${currentReports} w WHERE model = $1`,
     [model],
   );
   return rows[0];
+};
+
+/** The counts for the swap set of a new cut-off, which are stored beside the report. */
+export const readMonitoredSwaps = async (db: Db, model: string): Promise<SwapCounts | undefined> => {
+  const { rows } = await db.query<{ swaps: SwapCounts | null }>(
+    `SELECT report -> 'swaps' AS swaps FROM ${currentReports} w WHERE model = $1`,
+    [model],
+  );
+  return rows[0]?.swaps ?? undefined;
 };
 
 /** The newest month of applications that the last run scored, even if its version is no longer the champion. */
@@ -85,7 +97,7 @@ const measureChampion = async (
   const validation = await readValidation(pool, version);
   const distributions = {
     recent: await readRecentDistribution(deps, artefact, scores),
-    training: validation ? trainingDistribution(validation) : null,
+    training: validation ? baselineDistribution(validation.months, artefact.population) : null,
   };
 
   const until = new Date(Math.min(clock().getTime() + 1, Date.parse(endOfDay(asOf))));
@@ -103,11 +115,18 @@ const measureChampion = async (
     report: {
       ...report,
       scores: distributions,
-      alerts: withEscalations(withTitles(found, open), open),
+      alerts: withEscalations(withTitles(withOneDrift(found), open), open),
       live,
       measured,
     },
   };
+};
+
+type MonitorOptions = {
+  readonly asOf?: string | undefined;
+  /** True if no file declares the model, so that it cannot be retrained. */
+  readonly lacksDefinition?: boolean;
+  readonly signal?: AbortSignal;
 };
 
 /**
@@ -118,7 +137,7 @@ const measureChampion = async (
 export const monitorModel = async (
   deps: TrainDeps,
   model: string,
-  { asOf = dayInBrazil(deps.clock()), signal }: { asOf?: string | undefined; signal?: AbortSignal } = {},
+  { asOf = dayInBrazil(deps.clock()), lacksDefinition, signal }: MonitorOptions = {},
 ): Promise<(MonitoringResult & Retraining & { readonly isStored: boolean }) | undefined> => {
   const { pool, clock } = deps;
   const { champion, challenger } = await currentRoles(pool, model);
@@ -139,15 +158,12 @@ export const monitorModel = async (
       const trainedAsOf = trained.moment.asOf;
       const previous = (await readMonitoringResult(pool, model))?.report;
 
+      const rival = challenger === undefined ? undefined : await load(challenger);
+      await deps.refreshSources(queriesOf(declaration));
+
       // The comparison comes first, because the later steps need the champion's own applicants in the session.
       const contest =
-        challenger === undefined
-          ? undefined
-          : await compareChallenger(
-              deps,
-              { champion: trained, challenger: await load(challenger), asOf },
-              run.signal,
-            );
+        rival && (await compareChallenger(deps, { champion: trained, challenger: rival, asOf }, run.signal));
       const measured = await measureChampion(deps, trained, { number: champion, asOf, previous }, run.signal);
       const { scores } = measured;
       const report = { ...measured.report, comparison: contest?.comparison ?? null };
@@ -156,20 +172,22 @@ export const monitorModel = async (
       const { retrain, retraining } = decideRetraining(report.alerts, {
         model,
         isImported,
-        versions: versions.map((each) => ({ ...each, isStalled: each.evaluation.stalledOn !== undefined })),
+        lacksDefinition,
+        knownUntil: report.defaultsKnownUntil,
+        versions: versions.map((each) => ({ ...each, knownUntil: each.evaluation.defaultsKnownUntil })),
         trainedAsOf,
         asOf,
       });
 
       const result = { number: champion, measuredAt: run.at, report, retrain, retraining };
       const outcome = { counts: { alerts: report.alerts.length } };
-      const counts = await writeScoreCounts(deps, declaration, { number: champion, scores });
-      const changes = [replaceScoreCounts(declaration, counts)];
+      const changes = await writeScoreCounts(deps, declaration, { number: champion, scores });
       if (await hasLaterReport(deps, model, asOf)) {
         await commit(deps, { fence: run.fence }, changes, (tx) => run.finish(tx, outcome));
         return { ...result, isStored: false };
       }
 
+      const swaps = await countSwaps(deps, { artefact: trained.artefact, scores });
       const known = previous?.alerts ?? [];
       const isNews = report.alerts.some((alert) => alert.severity === 'critical' && !isAmong(known, alert));
       await commit(deps, { fence: run.fence }, changes, async (tx) => {
@@ -177,10 +195,10 @@ export const monitorModel = async (
           `INSERT INTO model_reports (model, number, measured_at, report, retrain) VALUES ($1, $2, $3, $4, $5)
            ON CONFLICT (model) DO UPDATE SET number = excluded.number, measured_at = excluded.measured_at,
              report = excluded.report, retrain = excluded.retrain`,
-          [model, champion, run.at, JSON.stringify(report), retrain],
+          [model, champion, run.at, JSON.stringify({ ...report, swaps }), retrain],
         );
         if (challenger !== undefined && contest) {
-          await storeRecentScores(tx, model, [champion, challenger], contest.recent);
+          await storeRecentScores(tx, model, [champion, challenger], contest.preview);
         }
         if (isNews)
           await notifyArea(deps, tx, { type: 'model.alert', areaId, at: run.at, model, version: champion });

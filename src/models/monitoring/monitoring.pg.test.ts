@@ -81,7 +81,7 @@ test('fires an alert on a shift in the default rate, and resolves it when the re
   expect(third.objections).toEqual([]);
 });
 
-test('raises a quality alert and blocks retraining for a renamed category, even if training had rare categories', {
+test('warns of a renamed category, even if training had rare categories, and still retrains', {
   tags: ['long'],
 }, async () => {
   const columns =
@@ -100,7 +100,7 @@ test('raises a quality alert and blocks retraining for a renamed category, even 
   expect(report.alerts).toContainEqual(
     expect.objectContaining({ name: 'default_rate', severity: 'critical' }),
   );
-  expect(retrain).toBeNull();
+  expect(retrain).toContain('Inadimplência');
 });
 
 describe('live decisions', () => {
@@ -157,7 +157,6 @@ describe('live decisions', () => {
     await applyAll(new Array(60).fill(nulls));
     expect(await live()).toEqual([
       'decisions approval_rate aprovacao critical',
-      'decisions drift pontuacao critical',
       'decisions quality nota critical',
       'decisions quality setor critical',
     ]);

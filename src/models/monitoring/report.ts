@@ -15,6 +15,7 @@ const alert = z.object({
     'approval_rate',
     'portfolio',
     'early_defaults',
+    'late_outcomes',
   ]),
   source: z
     .literal('decisions')
@@ -35,6 +36,10 @@ const alert = z.object({
     .describe('Present if the months from this one to `month` were judged together.'),
   title: z.string().optional().describe('Names the finding in notifications, without its figures.'),
   subject: z.string().describe('A variable, or a figure such as `pontuacao`.'),
+  variables: z
+    .array(z.string())
+    .optional()
+    .describe('For `drift`: the variables that have shifted, and `pontuacao` for the score.'),
   words: z.string(),
 });
 
@@ -133,6 +138,18 @@ const side = z.object({
   defaultRate: rate.nullable(),
 });
 
+const knockOuts = z
+  .array(
+    z.object({
+      rule: z.string(),
+      reason: z.string(),
+      action: z.enum(['refuse', 'refer']),
+      applies: rate.describe('The share of the applications to which the rule applies.'),
+      missing: rate.describe('The share that lacks its field, and is referred.'),
+    }),
+  )
+  .optional();
+
 const live = z.object({
   volume: z.object({
     lastDecisionAt: z.string(),
@@ -151,6 +168,7 @@ const live = z.object({
       psi: z.number().nullable(),
       psiLimit: z.number(),
       drift: z.array(drift),
+      knockOuts,
     })
     .nullable()
     .describe("The champion's newest decisions, compared with its training data."),
@@ -167,6 +185,19 @@ const live = z.object({
 
 export const reportSchema = {
   asOf: z.string().optional().describe('The day that was measured; absent before the first measurement.'),
+  measuredCutOff: z
+    .int()
+    .optional()
+    .describe(
+      'The cut-off behind precision, recall and the approval by the model. It may have changed since.',
+    ),
+  defaultsKnownUntil: z
+    .string()
+    .optional()
+    .describe('The day up to which loans have matured. Absent for a model without `contracts`.'),
+  knockOuts: knockOuts.describe(
+    "The champion's knock-out rules, on the applications of the newest three months.",
+  ),
   live: live.nullable().optional().describe('Decisions made over HTTP; null if there were none.'),
   measured: z
     .boolean()
@@ -185,7 +216,7 @@ export const reportSchema = {
   scores: z
     .object({ recent: distributionSchema, training: distributionSchema.nullable() })
     .optional()
-    .describe('Applications by score, in the newest three months and in the months of training.'),
+    .describe('Applications by score, in the newest three months and in the baseline of drift.'),
   drift: z.array(drift),
   groups: z.array(z.object({ group: z.string(), value: z.string().nullable(), ...figures.shape })),
   comparison: z
@@ -197,7 +228,7 @@ export const reportSchema = {
 /**
  * A monitoring alert. `auc` and `default_rate`: outcomes deviate from the predictions. `quality`: values are
  * missing or unknown. `drift`: the applicant population has changed. `early_defaults`: loans that have not matured
- * have more defaults than predicted for their age.
+ * have more defaults than predicted for their age. `late_outcomes`: defaults are known only up to a day long ago.
  */
 export type ModelAlert = z.output<typeof alert>;
 export type Figures = z.output<typeof figures>;
@@ -205,5 +236,6 @@ export type MonthFigures = Report['figures'][number];
 export type Side = z.output<typeof side>;
 /** How a variable's distribution drifted in the newest month, or in the newest live decisions. */
 export type Drift = z.output<typeof drift>;
+export type RuleFigures = NonNullable<z.output<typeof knockOuts>>;
 export type Live = z.output<typeof live>;
 export type Report = z.output<z.ZodObject<typeof reportSchema>> & { asOf: string };

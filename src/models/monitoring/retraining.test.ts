@@ -24,7 +24,19 @@ it.each([
     { versions: [{ number: 2, asOf: '2026-12-01' }] },
     null,
   ],
-  ['blocked by the quality alert', [alert('auc'), alert('quality')], {}, null],
+  ['blocked, because values have gone missing', [alert('auc'), alert('quality')], {}, null],
+  [
+    'if that finds the same',
+    [alert('auc'), alert('drift'), { ...alert('quality'), severity: 'warning' }],
+    {},
+    'AUC caiu',
+  ],
+  [
+    'next daily monitoring',
+    [alert('auc')],
+    { knownUntil: '2026-12-10', versions: [{ number: 2, asOf: '2026-12-01', knownUntil: '2026-07-01' }] },
+    'AUC caiu',
+  ],
   ['because the model is imported', [alert('auc')], { isImported: true }, null],
   ['from 2027-03-01, when this version is a year old', [alert('drift')], {}, null],
 ])('says when a model is retrained: %s', (words, alerts, changes, retrain) => {

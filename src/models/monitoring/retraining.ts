@@ -1,5 +1,5 @@
 import type { ModelDeclaration } from '../definition/declaration.ts';
-import { stallSubject } from './alerts.ts';
+import { areDefaultsLate } from '../training/known-defaults.ts';
 import type { ModelAlert } from './report.ts';
 
 const yearMs = 365 * 86_400_000;
@@ -13,26 +13,23 @@ export const isPromotedByGate = ({ promote }: Pick<ModelDeclaration, 'promote'>,
 
 type Days = { readonly trainedAsOf: string; readonly asOf: string };
 
-const hasBadTrainingData = (alerts: readonly ModelAlert[]): boolean =>
+/** Values that have gone missing in the lake mean a broken source. New categories only mean other applicants. */
+const hasBrokenData = (alerts: readonly ModelAlert[]): boolean =>
   alerts.some(
-    ({ name, source, subject }) => name === 'quality' && source === undefined && subject !== stallSubject,
+    ({ name, source, severity }) => name === 'quality' && source === undefined && severity === 'critical',
   );
-
-const hasStalled = (alerts: readonly ModelAlert[]): boolean =>
-  alerts.some(({ subject }) => subject === stallSubject);
 
 /**
  * Returns the reason to retrain now, or null. The reasons are outcomes that keep deviating from the
  * predictions, and a version that is a year old. Drift alone is no reason: the ranking may still hold, and
- * the new applicants have no outcomes yet. A quality alert on the training data blocks retraining.
+ * the new applicants have no outcomes yet. Broken data in the lake block retraining.
  */
 export const retrainReason = (alerts: readonly ModelAlert[], { trainedAsOf, asOf }: Days): string | null => {
-  if (hasBadTrainingData(alerts)) return null;
+  if (hasBrokenData(alerts)) return null;
 
-  // If contracts are no longer loaded, open loans count as good, which explains too few defaults.
-  const critical = alerts
-    .filter(({ name, severity }) => severity === 'critical' && (name === 'auc' || name === 'default_rate'))
-    .filter(({ direction }) => direction !== 'below' || !hasStalled(alerts));
+  const critical = alerts.filter(
+    ({ name, severity }) => severity === 'critical' && (name === 'auc' || name === 'default_rate'),
+  );
   const consecutive = critical.find(({ pooledSince }) => pooledSince === undefined);
   if (consecutive) return consecutive.words;
 
@@ -44,11 +41,15 @@ export const retrainReason = (alerts: readonly ModelAlert[], { trainedAsOf, asOf
 type Champion = Days & {
   readonly model: string;
   readonly isImported: boolean;
+  /** True if no file declares the model. */
+  readonly lacksDefinition?: boolean | undefined;
+  /** The day to which defaults are known today. Here and below, it is absent without `contracts`. */
+  readonly knownUntil?: string | undefined;
   /** All versions of the model, each with the date as of which it was trained. */
   readonly versions: readonly {
     readonly number: number;
     readonly asOf: string;
-    readonly isStalled?: boolean;
+    readonly knownUntil?: string | undefined;
   }[];
 };
 
@@ -63,12 +64,13 @@ const dayOf = (ms: number): string => new Date(ms).toISOString().slice(0, 10);
 
 /** Decides whether a worker trains a new version after these alerts, and explains the decision. */
 export const decideRetraining = (alerts: readonly ModelAlert[], champion: Champion): Retraining => {
-  const { model, isImported, versions, trainedAsOf, asOf } = champion;
+  const { model, isImported, lacksDefinition, knownUntil, versions, trainedAsOf, asOf } = champion;
   const notDue = (retraining: string): Retraining => ({ retrain: null, retraining });
   if (isImported) return notDue('never automatic, because the model is imported; train it outside Lastro');
-  if (hasBadTrainingData(alerts)) {
+  if (lacksDefinition) return notDue('never, because no file declares the model');
+  if (hasBrokenData(alerts)) {
     return notDue(
-      `blocked by the quality alert; correct the data first or, if it is right, run \`lastro model train ${model}\``,
+      `blocked, because values have gone missing; correct the data first or, if it is right, run \`lastro model train ${model}\``,
     );
   }
 
@@ -77,22 +79,19 @@ export const decideRetraining = (alerts: readonly ModelAlert[], champion: Champi
     const early = alerts.some(({ name }) => name === 'early_defaults')
       ? '; young loans give no labels to train on'
       : '';
-    const stall = hasStalled(alerts)
-      ? '; too few defaults do not count while the contracts have stalled'
-      : '';
     const anniversary = dayOf(Date.parse(trainedAsOf) + yearMs);
     return notDue(
-      `not due; a worker retrains after a critical alert on AUC or the default rate, or from ${anniversary}, when this version is a year old${early}${stall}`,
+      `not due; a worker retrains after a critical alert on AUC or the default rate, or from ${anniversary}, when this version is a year old${early}`,
     );
   }
 
   // Retrain at most once a month: new outcomes (training labels) become known monthly, so a second version in the same
   // month would learn from the same ones.
   const now = `to train now, run \`lastro model train ${model}\``;
-  const recent = versions
-    // A version that was trained during a stall lacks the outcomes that have been loaded since.
-    .filter(({ isStalled }) => !isStalled || hasStalled(alerts))
-    .find((version) => version.asOf.slice(0, 7) === asOf.slice(0, 7));
+  // A version that was trained while the defaults were late lacks those that have been loaded since.
+  const lacksOutcomes = ({ knownUntil: then }: Champion['versions'][number]): boolean =>
+    then !== undefined && knownUntil !== undefined && areDefaultsLate(then, knownUntil);
+  const recent = versions.find((each) => each.asOf.slice(0, 7) === asOf.slice(0, 7) && !lacksOutcomes(each));
   if (recent) {
     const nextMonth = dayOf(Date.UTC(Number(asOf.slice(0, 4)), Number(asOf.slice(5, 7))));
     return notDue(

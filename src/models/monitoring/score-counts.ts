@@ -1,7 +1,6 @@
 import {
   type Change,
   createTable,
-  type DataFile,
   findTable,
   type TableDefinition,
   writeDataFiles,
@@ -11,25 +10,28 @@ import { groupsOf, type ModelDeclaration } from '../definition/declaration.ts';
 import { type PeopleDeps, people, undatedMonth } from '../training/people.ts';
 import type { Scores } from '../training/scores.ts';
 
-const tableName = 'gold.monitor_modelos';
+const columns = [
+  { name: 'area_id', type: 'string', required: true },
+  { name: 'modelo', type: 'string', required: true },
+  { name: 'versao', type: 'int', required: true, doc: 'A que decide' },
+  { name: 'mes', type: 'date', required: true, doc: 'Da proposta' },
+  { name: 'pontuacao', type: 'int', required: true },
+  { name: 'pessoas', type: 'long', required: true },
+  { name: 'bons', type: 'long', required: true },
+  { name: 'maus', type: 'long', required: true },
+  { name: 'imaturos', type: 'long', required: true, doc: 'Contratos cujo resultado ainda não conta' },
+  { name: 'valor', type: 'double', doc: 'Pedido' },
+] as const satisfies TableDefinition['columns'];
 
-const definition = {
-  columns: [
-    { name: 'area_id', type: 'string', required: true },
-    { name: 'modelo', type: 'string', required: true },
-    { name: 'versao', type: 'int', required: true, doc: 'A que decide' },
-    { name: 'mes', type: 'date', required: true, doc: 'Da proposta' },
-    { name: 'grupo', type: 'string', doc: 'Como uf=SP, ou uf= de quem não tem; nulo: todos' },
-    { name: 'pontuacao', type: 'int', required: true },
-    { name: 'pessoas', type: 'long', required: true },
-    { name: 'bons', type: 'long', required: true },
-    { name: 'maus', type: 'long', required: true },
-    { name: 'imaturos', type: 'long', required: true, doc: 'Contratos cujo resultado ainda não conta' },
-    { name: 'valor', type: 'double', doc: 'Pedido' },
-  ],
+const groupColumns = [
+  { name: 'grupo', type: 'string', required: true, doc: 'Como uf. Cada grupo conta todas as pessoas' },
+  { name: 'categoria', type: 'string', doc: 'Como SP; nula para quem não tem' },
+] as const satisfies TableDefinition['columns'];
+
+const layout = {
   partitionBy: [{ column: 'modelo', transform: 'identity' }],
-  sortBy: [{ column: 'mes' }, { column: 'grupo' }],
-} as const satisfies TableDefinition;
+  sortBy: [{ column: 'mes' }],
+} as const;
 
 /**
  * Returns SQL for the weighted number of applicants with one score. The running total over the scores is rounded rather
@@ -42,40 +44,42 @@ const countSql = (where = 'true'): string => {
 };
 
 /**
- * Writes the counts behind a model's monitoring metrics (applicants by month, demographic or other declared
- * group, and score) as lake files, for custom analyses.
+ * Writes the counts behind a model's monitoring metrics, for custom analyses: by month and score, and in a second table
+ * also by each group and segment. Returns the changes that replace the model's previous counts.
  */
 export const writeScoreCounts = async (
   deps: PeopleDeps,
   declaration: ModelDeclaration,
   { number, scores }: { number: number; scores: Scores },
-): Promise<DataFile[]> => {
-  const table =
-    (await findTable(deps.lake, tableName)) ?? (await createTable(deps.lake, tableName, definition));
+): Promise<Change[]> => {
   const { name, area } = declaration;
-  // Applicants with no value in a grouping column form their own group. `concat` skips NULL; `||` would yield
-  // NULL, which labels the rows of the overall total, and so count them there twice.
-  const counts = [
-    'NULL::VARCHAR',
-    ...groupsOf(declaration).map((group) => `concat(${quoteText(`${group}=`)}, ${quoteName(group)})`),
-  ].map(
-    (
-      group,
-    ) => `SELECT ${quoteText(area)} AS area_id, ${quoteText(name)} AS modelo, ${number} AS versao, _mes AS mes,
-      _grupo AS grupo, _pontos AS pontuacao, ${countSql()} AS pessoas, ${countSql("_resultado = 'bom'")} AS bons,
+  const countsSql = (category: string, labels = ''): string =>
+    `SELECT ${quoteText(area)} AS area_id, ${quoteText(name)} AS modelo, ${number} AS versao, _mes AS mes, ${labels}
+      _pontos AS pontuacao, ${countSql()} AS pessoas, ${countSql("_resultado = 'bom'")} AS bons,
       ${countSql("_resultado = 'mau'")} AS maus, ${countSql("_resultado = 'imaturo'")} AS imaturos, sum(_valor * _amostra) AS valor
-    FROM (SELECT *, ${group} AS _grupo, ${scores.score} AS _pontos FROM ${people} WHERE _mes > ${undatedMonth})
-    GROUP BY _mes, _grupo, _pontos`,
-  );
-  return writeDataFiles(deps, table, `(${counts.join(' UNION ALL ')})`);
-};
+    FROM (SELECT *, ${category} AS _grupo, ${scores.score} AS _pontos FROM ${people} WHERE _mes > ${undatedMonth})
+    GROUP BY _mes, _grupo, _pontos`;
 
-/**
- * Returns the lake change that replaces a model's previous counts of applicants per score with those in these
- * data files.
- */
-export const replaceScoreCounts = ({ name }: ModelDeclaration, files: readonly DataFile[]): Change => ({
-  table: tableName,
-  replacePartitions: [[name]],
-  with: files,
-});
+  const replace = async (
+    table: string,
+    definition: TableDefinition,
+    queries: readonly string[],
+  ): Promise<Change[]> => {
+    const found = await findTable(deps.lake, table);
+    const change = { table, replacePartitions: [[name]] };
+    if (queries.length === 0) {
+      return found ? [{ ...change, with: [] }] : [];
+    }
+
+    const target = found ?? (await createTable(deps.lake, table, definition));
+    return [{ ...change, with: await writeDataFiles(deps, target, `(${queries.join(' UNION ALL ')})`) }];
+  };
+
+  const byGroup = groupsOf(declaration).map((group) =>
+    countsSql(quoteName(group), `${quoteText(group)} AS grupo, _grupo AS categoria,`),
+  );
+  return [
+    ...(await replace('gold.monitor_modelos', { ...layout, columns }, [countsSql('NULL')])),
+    ...(await replace('gold.monitor_grupos', { ...layout, columns: [...columns, ...groupColumns] }, byGroup)),
+  ];
+};

@@ -14,6 +14,8 @@ const reasonWords = (reason: string): string =>
     .replace(/^kept at promotion$/, 'Mantido na promoção')
     .replace(' (requested by ', ' (pedido por ');
 
+const roleWords = { champion: 'Promovida a campeã', challenger: 'Desafiante', retired: 'Modelo aposentado' };
+
 /** Lists a version's training, promotions, overruled objections and cut-offs, oldest first. */
 export const versionHistory = async (db: Db, version: Version): Promise<Html> => {
   const { model, number, trainedAt, trainedBy } = version;
@@ -24,14 +26,14 @@ export const versionHistory = async (db: Db, version: Version): Promise<Html> =>
   const events = [
     { at: trainedAt, what: 'Treinada', by: trainedBy, reason: '' },
     ...roles.flatMap(({ role, from, to, by, reason, overruled }) => [
-      { at: from, what: role === 'champion' ? 'Promovida a campeã' : 'Desafiante', by, reason },
+      { at: from, what: roleWords[role], by, reason },
       ...overruled.map((each) => ({
         at: from,
         what: 'Objeção desconsiderada',
         by,
         reason: objectionWords(each),
       })),
-      ...(to && role === 'champion' ? [{ at: to, what: 'Substituída', by: '', reason: '' }] : []),
+      ...(to && role === 'champion' ? [{ at: to, what: 'Deixou de decidir', by: '', reason: '' }] : []),
     ]),
     ...requests.map((each) => ({
       at: each.requestedAt,

@@ -51,7 +51,7 @@ test('an unusual month sets no level, the validation report says so, and the ver
   expect((await desk.model('reproduce', 'livro', '1')).found).toBe(versionId);
 
   const { file } = await desk.model('report', 'livro', '--output', join(desk.home, 'validation.html'));
-  expect(await readFile(file, 'utf8')).toMatch(/algoritmo 7/);
+  expect(await readFile(file, 'utf8')).toMatch(/algoritmo 8/);
   expect(await readFile(file, 'utf8')).toContain('O backtest vetou esse mês');
 });
 
@@ -88,7 +88,7 @@ test('the monitoring report shows the stored figures, as a file and to its own a
     'Crítico',
     'Inadimplência precoce',
     'Mês 6',
-    'Sem valor no treino',
+    'Sem valor antes',
     'Comitê &#60;b&#62;de julho',
   ]) {
     expect(written).toContain(text);

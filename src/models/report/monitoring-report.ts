@@ -13,6 +13,7 @@ import {
   groupFigures,
   liveDecisions,
   monthlyFigures,
+  ruleFigures,
   variableDrift,
 } from './monitoring-sections.ts';
 import { reportPage } from './page.ts';
@@ -35,7 +36,11 @@ const findings = ({ report, measuredAt, retrain }: MonitoringResult): Html => {
     words,
   ]);
 
-  return html`<p>Dados conhecidos até ${dayWords(report.asOf)}, medidos em ${timeInBrazil.format(measuredAt)} (Brasília).</p>${
+  const { defaultsKnownUntil: knownUntil } = report;
+  const maturity =
+    knownUntil && knownUntil !== report.asOf && ` A inadimplência é conhecida até ${dayWords(knownUntil)}.`;
+
+  return html`<p>Dados conhecidos até ${dayWords(report.asOf)}, medidos em ${timeInBrazil.format(measuredAt)} (Brasília).${maturity}</p>${
     rows.length > 0
       ? table(['Gravidade', 'Mês', 'Achado'], rows, 3)
       : html`<p><b>${withoutFindings(report)}</b></p>`
@@ -59,6 +64,9 @@ export const monitoringReport = async (
     ['Inadimplência por idade', defaultsByAge(report, months)],
     ['Estabilidade das variáveis', variableDrift(report)],
   ];
+  if (report.knockOuts) {
+    sections.push(['Regras eliminatórias', ruleFigures(report.knockOuts, report.live?.recent?.knockOuts)]);
+  }
   if (report.groups.length > 0) {
     sections.push(['Grupos', groupFigures(report)]);
   }

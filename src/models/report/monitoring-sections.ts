@@ -1,7 +1,8 @@
 // The sections of the monitoring report. They format the stored figures, and compute none.
 
 import { money, quantity } from '../../shared/wording/formats.ts';
-import type { Drift, Live, MonthFigures, Report } from '../monitoring/report.ts';
+import { actionWords } from '../knock-outs/wording.ts';
+import type { Drift, Live, MonthFigures, Report, RuleFigures } from '../monitoring/report.ts';
 import {
   axisPercent,
   decimal,
@@ -86,7 +87,11 @@ const volumeTable = ({ figures, hasApprovals = true }: Report): Html =>
       ]),
   );
 
-const performanceTable = (figures: readonly MonthFigures[]): Html => {
+const cutOffWords = ({ measuredCutOff }: Report): string =>
+  measuredCutOff === undefined ? 'o corte do dia da medição' : `o corte de ${measuredCutOff} pontos`;
+
+const performanceTable = (report: Report): Html => {
+  const { figures } = report;
   const rows = figures.toReversed().flatMap((each) => {
     const { real, expected, rows } = each.real ? each : (each.maturedPart ?? each);
     if (!real) {
@@ -96,12 +101,13 @@ const performanceTable = (figures: readonly MonthFigures[]): Html => {
     return [
       [
         `${monthText(each.month)}${each.real ? '' : ' (parcial)'}`,
+        optional(each.contractsBad?.real, percent),
         optional(rows?.heldOut, formatInteger),
+        percent(real.defaultRate),
+        optional(expected?.defaultRate, percent),
         optional(real.auc, threeDigits),
         optional(expected?.auc, threeDigits),
         optional(real.ks, threeDigits),
-        percent(real.defaultRate),
-        optional(expected?.defaultRate, percent),
         optional(real.precision, percent),
         optional(real.recall, percent),
       ],
@@ -111,8 +117,19 @@ const performanceTable = (figures: readonly MonthFigures[]): Html => {
     return html`<p>Nenhum mês maturou ainda.</p>`;
   }
 
-  return html`<p>Só contratos maturados e fora do treino. Precisão é a inadimplência abaixo do corte; recall, a parte dos inadimplentes que o corte recusa.</p>${table(
-    ['Mês', 'Contratos', 'AUC', 'AUC prevista', 'KS', 'Inadimplência', 'Prevista', 'Precisão', 'Recall'],
+  return html`<p>Mede o modelo numa amostra: os contratos maturados fora do treino, em que cada aprovado abaixo do corte representa também os recusados. Por isso a inadimplência da amostra difere da de toda a safra. Precisão é a inadimplência abaixo do corte; recall, a parte dos inadimplentes que o corte recusa. Ambos usam ${cutOffWords(report)}.</p>${table(
+    [
+      'Mês',
+      'Inadimplência da safra',
+      'Contratos na amostra',
+      'Inadimplência da amostra',
+      'Prevista',
+      'AUC',
+      'AUC prevista',
+      'KS',
+      'Precisão',
+      'Recall',
+    ],
     rows.slice(0, tableMonths),
   )}`;
 };
@@ -124,11 +141,12 @@ export const monthlyFigures = (report: Report): Html => {
   }
 
   const notes = [
+    html`<p class="soft">A aprovação pelo modelo usa ${cutOffWords(report)}.</p>`,
     figures.some(({ unfinished }) => unfinished) &&
       html`<p class="soft">* O mês ainda recebe propostas ou contratos.</p>`,
     figures.some(isProvisional) && html`<p class="soft">† Provisório: a safra ainda não maturou.</p>`,
   ];
-  return html`<div class="plots">${plots(report)}</div><h3>Propostas e concessão</h3>${volumeTable(report)}${notes}<h3>Desempenho</h3>${performanceTable(figures)}`;
+  return html`<div class="plots">${plots(report)}</div><h3>Propostas e concessão</h3>${volumeTable(report)}${notes}<h3>Desempenho</h3>${performanceTable(report)}`;
 };
 
 const maxAges = 6;
@@ -148,7 +166,7 @@ export const defaultsByAge = ({ figures }: Report, months: number): Html => {
 
   const step = Math.ceil(months / maxAges);
   const ages = Array.from({ length: Math.ceil(months / step) }, (_, at) => months - at * step).reverse();
-  return html`<p>Inadimplência acumulada de cada safra, pela idade do contrato. A prevista é a de ${quantity(months, 'mês', 'meses')}.</p>${table(
+  return html`<p>Inadimplência acumulada de todos os contratos de cada safra, pela idade do contrato. A prevista é a de ${quantity(months, 'mês', 'meses')}.</p>${table(
     ['Safra', 'Contratos', ...ages.map((age) => `Mês ${age}`), 'Até agora', 'Prevista'],
     aged.map((each) => [
       monthText(each.month),
@@ -162,7 +180,7 @@ export const defaultsByAge = ({ figures }: Report, months: number): Html => {
 
 const driftTable = (drift: readonly Drift[]): Html =>
   table(
-    ['Variável', 'PSI', 'Limite', 'Sem valor', 'Sem valor no treino', 'Categorias novas'],
+    ['Variável', 'PSI', 'Limite', 'Sem valor', 'Sem valor antes', 'Categorias novas'],
     drift
       .toSorted((one, next) => next.psi - one.psi)
       .map((each) => [
@@ -175,18 +193,32 @@ const driftTable = (drift: readonly Drift[]): Html =>
       ]),
   );
 
-/** The baseline of drift is wider than the validation report's training sample. */
 const baselineWords = ({ scores }: Report): string => {
   const { from, to } = scores?.training ?? {};
-  return from && to
-    ? ` Aqui, são todas as propostas de ${monthText(from)} a ${monthText(to)}, inclusive as de teste e as fora do tempo.`
-    : '';
+  return from && to ? `todas as propostas de ${monthText(from)} a ${monthText(to)}` : 'as do treino';
 };
 
 export const variableDrift = (report: Report): Html =>
   report.drift.length === 0
-    ? html`<p>Não há propostas recentes para comparar com as do treino.</p>`
-    : html`<p>As propostas do mês mais recente, comparadas com as do treino.${baselineWords(report)}</p>${driftTable(report.drift)}`;
+    ? html`<p>Não há propostas novas para comparar com ${baselineWords(report)}.</p>`
+    : html`<p>As propostas mais recentes, comparadas com ${baselineWords(report)}.</p>${driftTable(report.drift)}`;
+
+export const ruleFigures = (inLake: RuleFigures, live: RuleFigures | undefined): Html =>
+  html`<p>A parte das propostas dos últimos três meses a que cada regra se aplica, e a que é encaminhada por não ter o campo.</p>${table(
+    [
+      'Regra',
+      'Ação',
+      'Aplica-se a',
+      'Sem o campo',
+      ...(live ? ['Ao vivo: aplica-se a', 'Ao vivo: sem o campo'] : []),
+    ],
+    inLake.map(({ rule, reason, action, applies, missing }) => {
+      const decided = live?.find((each) => each.rule === rule);
+      const shares = [applies, missing, ...(decided ? [decided.applies, decided.missing] : [])];
+      return [html`${rule}<br><small>${reason}</small>`, actionWords[action], ...shares.map(percent)];
+    }),
+    2,
+  )}`;
 
 export const liveDecisions = ({ months, recent }: Live): Html =>
   html`${table(

@@ -145,7 +145,11 @@ export const stability = (artefact: Artefact, { months }: Validation): Html => {
     return html`<p>Os dados não têm datas de dois meses ou mais, então a estabilidade não pode ser medida.</p>`;
   const x = monthAxis(rows.map(({ name }) => name));
   const line = (of: (row: (typeof rows)[number]) => number | null | undefined): Point[] => lineOf(rows, of);
-  return html`${heldOutOnly}<div class="plots">${plot({
+  const { period } = artefact.population;
+  const baseline =
+    period &&
+    html`<p>O PSI compara cada mês com as propostas de ${monthText(period.from)} a ${monthText(period.until)}, que são a referência do monitoramento.</p>`;
+  return html`${heldOutOnly}${baseline}<div class="plots">${plot({
     title: 'PSI da pontuação',
     x,
     y: { name: 'PSI', format: (value) => decimal(value) },
@@ -202,3 +206,26 @@ export const fairness = ({ approve, calibration }: Artefact, { groups }: Validat
     },
   )}`;
 };
+
+export const segments = (
+  { approve, calibration }: Artefact,
+  { segments: groupings = [] }: Validation,
+): Html =>
+  html`${heldOutOnly}${groupings.map(
+    ({ group, segments: values }) =>
+      html`<h3>${group}</h3>${table(
+        ['Valor', 'Propostas', 'Acima do corte', 'Fora do treino', 'AUC', 'Prevista', 'Observada'],
+        values.map(({ name, scores }) => {
+          const outcomes = outcomesOf(scores, calibration);
+          return [
+            name ?? '(sem valor)',
+            formatInteger(applicationsOf(scores)),
+            percent(approvalRate(scores, approve.from)),
+            formatInteger(outcomes?.people ?? 0),
+            optional(outcomes?.auc, threeDigits),
+            optional(outcomes?.predicted, percent),
+            optional(outcomes?.actual, percent),
+          ];
+        }),
+      )}`,
+  )}`;

@@ -2,6 +2,7 @@ import type { Db } from '../../platform/postgres/pool.ts';
 import { dayWords } from '../../shared/wording/formats.ts';
 import type { ModelDeclaration } from '../definition/declaration.ts';
 import { judge } from '../gate/objections.ts';
+import { ruleWords } from '../knock-outs/wording.ts';
 import { probabilityOf } from '../scorecard/calibration.ts';
 import { peopleOf } from '../scorecard/counts.ts';
 import type { Exclusion } from '../scorecard/fit-scorecard.ts';
@@ -18,7 +19,7 @@ import { featureTable } from './features.ts';
 import { versionHistory } from './history.ts';
 import { type Content, type Html, html, table } from './html.ts';
 import { reportPage } from './page.ts';
-import { calibration, discrimination, fairness, stability } from './performance-sections.ts';
+import { calibration, discrimination, fairness, segments, stability } from './performance-sections.ts';
 import { bar } from './plot.ts';
 
 const exclusions: Record<Exclusion, string> = {
@@ -53,6 +54,9 @@ const data = (
         : html`Proposta com <code>inadimplente</code> verdadeiro (ver Propostas)`,
     ],
     ['Janela de desempenho', `${months} meses`],
+    ...(evaluation.defaultsKnownUntil
+      ? [['Inadimplência conhecida até', dayWords(evaluation.defaultsKnownUntil)] as const]
+      : []),
     [
       'Contratos maturados',
       `${formatInteger(evaluation.people)}, dos quais ${formatInteger(evaluation.bad)} inadimplentes (${percent(evaluation.bad / evaluation.people)})`,
@@ -80,7 +84,8 @@ const variables = ({ evaluation }: Version, { card }: Artefact, declaration: Mod
   const rows = Object.entries(declaration.variables).map(([name, variable]) => {
     const used = card.characteristics.find((each) => each.variable === name);
     const candidate = evaluation.candidates?.find((each) => each.variable === name);
-    const excluded = candidate?.excluded ? exclusions[candidate.excluded] : 'Fora';
+    const why = candidate?.excluded ? exclusions[candidate.excluded] : 'Fora';
+    const excluded = evaluation.filledLater?.includes(name) ? 'Fora: vazia nos meses do treino' : why;
     const use = variable.protected ? 'Atributo protegido: só comparado' : used ? 'No modelo' : excluded;
     const notes = [
       variable.justification,
@@ -105,6 +110,13 @@ const variables = ({ evaluation }: Version, { card }: Artefact, declaration: Mod
     3,
   );
 };
+
+const rules = ({ knockOuts = [] }: Artefact): Html =>
+  html`<p>Valem qualquer que seja a pontuação. Se o campo falta, a proposta é encaminhada a uma pessoa.</p>${table(
+    ['Regra', 'Condição', 'Motivo', 'Fonte'],
+    knockOuts.map((rule) => [rule.name, ruleWords(rule), rule.reason, rule.source]),
+    4,
+  )}`;
 
 const binWords = {
   missing: 'sem valor',
@@ -177,6 +189,7 @@ export const validationReport = async (db: Db, version: Version, now: Date): Pro
     ],
     ['Dados', data(version, artefact, declaration, moment)],
     ['Variáveis', variables(version, artefact, declaration)],
+    ...(artefact.knockOuts ? [['Regras eliminatórias', rules(artefact)] satisfies [string, Html]] : []),
     ['Coeficientes', coefficients(artefact, version.evaluation)],
     ['Discriminação', measured((counts) => discrimination(version.evaluation, counts))],
     ['Comparação com a campeã', championComparison(verdict)],
@@ -186,6 +199,9 @@ export const validationReport = async (db: Db, version: Version, now: Date): Pro
       measured((counts) => html`${stability(artefact, counts)}${variableStability(version.evaluation)}`),
     ],
     ['Equidade', measured((counts) => fairness(artefact, counts))],
+    ...(declaration.segments?.length
+      ? [['Segmentos', measured((counts) => segments(artefact, counts))] satisfies [string, Html]]
+      : []),
     ['Pontos de corte', cutOffs(version, artefact)],
     ['Aprovações', await versionHistory(db, version)],
     ['Faixas', bins(artefact)],

@@ -14,7 +14,8 @@
  * 5. Calibrates on more than six months if those have too few defaults.
  * 6. Counts a month among the out-of-time months even if contracts that were signed late are still immature.
  * 7. Leaves an unusual month out of the calibration.
+ * 8. Matures loans only up to the day to which defaults are known. The baseline of drift is the newest applications.
  */
-export type Algorithm = 1 | 2 | 3 | 4 | 5 | 6 | 7;
+export type Algorithm = 1 | 2 | 3 | 4 | 5 | 6 | 7 | 8;
 
-export const currentAlgorithm: Algorithm = 7;
+export const currentAlgorithm: Algorithm = 8;

@@ -45,21 +45,26 @@ const distributionOf = (months: readonly Month[]): Distribution => {
   return { from: months[0]?.name ?? null, to: months.at(-1)?.name ?? null, scores };
 };
 
-const isRecentSql = `_mes > (SELECT max(_mes) FROM ${people}) - INTERVAL ${recentMonths} MONTH`;
+export const isRecentSql = `_mes > (SELECT max(_mes) FROM ${people}) - INTERVAL ${recentMonths} MONTH`;
+
+/** SQL for the highest cut-off at which a version approves an application of `pessoas`; null if there is none. */
+export const highestCutOffSql = (artefact: Artefact, scores: Scores): string => {
+  const hasKey = artefact.customer === undefined ? 'true' : `${lacksKey} IS NOT TRUE`;
+  return `if(${hasKey}, ${approvedUpToSql(artefact, scores)}, NULL)::INTEGER`;
+};
 
 /** Counts each month's applications that meet a SQL condition by the highest cut-off that approves them. */
 export const readApprovable = async (
   { session }: Pick<PeopleDeps, 'session'>,
   artefact: Artefact,
-  { score, card }: Scores,
+  scores: Scores,
   where = 'true',
 ): Promise<Map<Month['name'], Approvable>> => {
-  const upTo = approvedUpToSql({ ...artefact, card }, '_pontos');
-  const hasKey = artefact.customer === undefined ? 'true' : `${lacksKey} IS NOT TRUE`;
+  const upTo = highestCutOffSql(artefact, { ...scores, score: '_pontos' });
   const rows = await allRows(
     session.connection,
-    `WITH pontuadas AS (SELECT *, (${score})::INTEGER AS _pontos FROM ${people} WHERE ${where} AND ${hasKey}),
-       contadas AS (SELECT _mes, _pontos, (${upTo})::INTEGER AS _ate, sum(_amostra)::DOUBLE AS pessoas FROM pontuadas GROUP BY 1, 2, 3)
+    `WITH pontuadas AS (SELECT *, (${scores.score})::INTEGER AS _pontos FROM ${people} WHERE ${where}),
+       contadas AS (SELECT _mes, _pontos, ${upTo} AS _ate, sum(_amostra)::DOUBLE AS pessoas FROM pontuadas GROUP BY 1, 2, 3)
      SELECT nullif(_mes, ${undatedMonth})::VARCHAR AS name,
        list({ score: _pontos, "upTo": _ate, applications: pessoas } ORDER BY _pontos, _ate) AS counts
      FROM contadas WHERE _ate IS NOT NULL GROUP BY _mes ORDER BY _mes`,
@@ -116,12 +121,15 @@ type MonthWithOutcomes = Pick<Month, 'name'> & {
   readonly scores: readonly (Month['scores'][number] & Band)[];
 };
 
-/** The applications of the months that had outcomes when a version was trained. */
-export const trainingDistribution = ({
-  months,
-}: {
-  readonly months: readonly MonthWithOutcomes[];
-}): Distribution => {
+/** The applications that are a version's baseline of drift. Without a period, those of the months that had outcomes. */
+export const baselineDistribution = (
+  months: readonly MonthWithOutcomes[],
+  { period }: Artefact['population'],
+): Distribution => {
+  if (period) {
+    return distributionOf(months.filter(({ name }) => name !== null && name >= period.from));
+  }
+
   const last = months.findLastIndex(({ scores }) => scores.some(({ good, bad }) => good + bad > 0));
   return distributionOf(months.slice(0, last + 1));
 };

@@ -9,7 +9,8 @@ import type { Candidate, Regression } from '../scorecard/fit-scorecard.ts';
 import { type Bin, type Characteristic, isMeasured } from '../scorecard/scorecard.ts';
 import type { Artefact } from './artefact.ts';
 import { type Distribution, readDistribution } from './distribution.ts';
-import { maturedSql, type PeopleDeps, people } from './people.ts';
+import type { ClosedGap } from './gaps.ts';
+import { maturedSql, newestMaturedSql, type PeopleDeps } from './people.ts';
 import { dateSql } from './periods.ts';
 import { type Scores, scoresOf } from './scores.ts';
 import type { Unmatched } from './unmatched.ts';
@@ -73,8 +74,14 @@ export type Diagnostics = {
 export type Evaluation = {
   /** The notices about what the definition names, but the data lacked. Absent if there are none. */
   readonly unmatched?: readonly Unmatched[];
-  /** The last day in `contracts`, if they had stalled. */
-  readonly stalledOn?: string;
+  /** The day up to which loans had matured. Absent without `contracts`, and before algorithm 8. */
+  readonly defaultsKnownUntil?: string;
+  /** Absent before algorithm 8, like the next two fields. */
+  readonly closedGaps?: readonly ClosedGap[];
+  /** The variables that are empty in the training months only. */
+  readonly filledLater?: readonly string[];
+  /** The applications that `aprovada` marks as refused, but that count as repaid loans. 0 if any of them defaulted. */
+  readonly refusedAsRepaid?: number;
   /**
    * The number of matured outcomes, in training and hold-out together. `bad` counts the defaults among them.
    */
@@ -120,10 +127,6 @@ export type Evaluation = {
    */
   readonly blind: boolean;
 };
-
-/** A SQL condition for the newest six (or fewer) months in which every contract has matured. */
-export const newestMaturedSql = `_mes IN (SELECT _mes FROM ${people} WHERE _resultado IS NOT NULL GROUP BY _mes
-  HAVING count(*) FILTER (_resultado = 'imaturo') = 0 ORDER BY _mes DESC LIMIT 6)`;
 
 /** Groups the matured, out-of-sample applicants by outcome and by the scores of one or two versions. */
 const freshCells = async (

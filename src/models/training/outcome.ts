@@ -4,7 +4,7 @@ import { monthNumber, monthStart } from '../months.ts';
 export type OutcomeWindow = {
   /** The number of months after the contract at which an outcome matures. */
   readonly months: number;
-  /** The as-of date, such as `2026-02-01`. */
+  /** The day to which defaults are known, such as `2026-02-01`. */
   readonly asOf: string;
 };
 

@@ -15,6 +15,8 @@ import { ExpectedError } from '../../platform/errors.ts';
 import {
   groupsOf,
   inputsOf,
+  knockOutsOf,
+  knownDayQuery,
   type ModelDeclaration,
   protectedOf,
   type Variable,
@@ -23,6 +25,7 @@ import { featureNames } from '../definition/features.ts';
 import { addTrainingFeatures, lacksKey } from '../features/add-features.ts';
 import { sourceSql } from '../features/join-sql.ts';
 import { type Rival, rivalFeatures } from '../features/rivals.ts';
+import { ruleValues } from '../knock-outs/rules-sql.ts';
 import { undatedDay } from '../months.ts';
 import {
   type Columns,
@@ -34,6 +37,7 @@ import {
 } from '../queries.ts';
 import { type Algorithm, currentAlgorithm } from '../scorecard/algorithm.ts';
 import { doubleSql, valueSql } from '../scorecard/score-sql.ts';
+import { findKnownDay } from './known-defaults.ts';
 import { defaultDaySql, outcomeSql } from './outcome.ts';
 
 /** Snapshot of each table that a model's SQL reads, by full name. */
@@ -54,6 +58,14 @@ export type PeopleDeps = {
   readonly session: DuckSession;
 };
 
+type Queries = Pick<ModelDeclaration, 'applications' | 'contracts' | 'features' | 'defaultsKnownUntil'>;
+
+/** All SQL that a definition runs on the lake. */
+export const queriesOf = (declaration: Queries): string[] => {
+  const { applications, contracts = [], features = [] } = declaration;
+  return [applications, contracts, features.map(sourceSql), knownDayQuery(declaration) ?? []].flat();
+};
+
 /**
  * The snapshots that the definition's SQL would read now. A table that has none yet is omitted.
  * @throws ExpectedError if the SQL reads something that cannot be pinned: a view, whose text may change, or a table
@@ -61,16 +73,12 @@ export type PeopleDeps = {
  */
 export const currentSnapshots = async (
   { lake, session }: Pick<PeopleDeps, 'lake' | 'session'>,
-  {
-    applications,
-    contracts,
-    features = [],
-  }: Pick<ModelDeclaration, 'applications' | 'contracts' | 'features'>,
+  declaration: Queries,
 ): Promise<Snapshots> => {
   const names = (await listTables(lake)).map(formatTableName);
   const views = new Set((await lake.catalog.views?.())?.map(({ name }) => name));
   const found: Record<string, string> = {};
-  for (const sql of [applications, contracts ?? [], features.map(sourceSql)].flat()) {
+  for (const sql of queriesOf(declaration)) {
     for (const mention of (await parseStatement(session.connection, sql)).tables) {
       const table = await resolveLakeTable(lake, [...names, ...views], mention);
       if (mention.at !== undefined || views.has(table))
@@ -107,13 +115,17 @@ const requireOnce = async ({ connection }: DuckSession, part: string, relation: 
  * would be a separate category.
  */
 export const requireExactCategories = (
-  { variables, groups = [] }: { variables: Record<string, Pick<Variable, 'kind'>>; groups?: string[] },
+  {
+    variables,
+    groups = [],
+    segments = [],
+  }: Pick<ModelDeclaration, 'groups' | 'segments'> & { variables: Record<string, Pick<Variable, 'kind'>> },
   columns: Columns,
 ): void => {
   const categories = Object.entries(variables).flatMap(([name, { kind }]) =>
     kind === 'category' ? [name] : [],
   );
-  const wrong = [...categories, ...groups].find((name) =>
+  const wrong = [...categories, ...groups, ...segments].find((name) =>
     /^(DOUBLE|FLOAT|DECIMAL)/.test(columns.get(name) ?? ''),
   );
   if (wrong === undefined) return;
@@ -127,6 +139,10 @@ export const people = 'pessoas';
 
 /** The applicants whose outcome is known, as a SQL relation. */
 export const maturedSql = `(SELECT * FROM ${people} WHERE _resultado IN ('bom', 'mau'))`;
+
+/** A SQL condition for the newest six (or fewer) months in which every contract has matured. */
+export const newestMaturedSql = `_mes IN (SELECT _mes FROM ${people} WHERE _resultado IS NOT NULL GROUP BY _mes
+  HAVING count(*) FILTER (_resultado = 'imaturo') = 0 ORDER BY _mes DESC LIMIT 6)`;
 
 /** The placeholder month given to every application in a data set without dates. */
 export const undatedMonth = `DATE '${undatedDay}'`;
@@ -178,8 +194,9 @@ const readSources = async (
     if (result.columns.has('proposta_id')) await requireOnce(deps.session, part, result.relation);
     return result;
   };
+  const tested = knockOutsOf(declaration).map(({ field }) => field);
   const own = [
-    ...new Set([...Object.keys(declaration.variables), ...groupsOf(declaration), weight].flat()),
+    ...new Set([...Object.keys(declaration.variables), ...groupsOf(declaration), ...tested, weight].flat()),
   ].filter((name) => !featureNames(features).includes(name));
   const readApplications = async (needed: readonly string[]): Promise<QueryResult> => {
     const part = 'applications';
@@ -285,16 +302,46 @@ const requireWeights = async ({ connection }: DuckSession, relation: string, nam
     );
 };
 
-type GatherOptions = {
+/** The select-list items of the variables, the groups and the rules' fields, with the rivals' that the rows have. */
+const valuesSql = async (
+  session: DuckSession,
+  { relation, columns }: QueryResult,
+  declaration: ModelDeclaration,
+  { rivals = [], alsoSelect = [] }: GatherOptions,
+): Promise<string[]> => {
+  const rivalRules = rivals
+    .flatMap(({ knockOuts = [] }) => knockOuts)
+    .filter(({ field }) => columns.has(field));
+  const values = new Map([
+    ...alsoSelect.map((name) => [name, quoteName(name)] as const),
+    ...inputsOf(declaration).map(({ name, kind }) => [name, valueSql(name, kind)] as const),
+    ...groupsOf(declaration).map((name) => [name, valueSql(name, 'category')] as const),
+    ...ruleValues([...knockOutsOf(declaration), ...rivalRules]),
+  ]);
+
+  for (const each of protectedOf(declaration).filter(({ kind }) => kind === 'number')) {
+    values.set(each.name, await rangeSql(session, relation, each));
+  }
+  for (const { variable, kind } of rivals.flatMap(({ card }) => card.characteristics)) {
+    if (columns.has(variable)) values.set(variable, valueSql(variable, kind));
+  }
+  return [...values].map(([name, sql]) => `${sql} AS ${quoteName(name)}`);
+};
+
+export type GatherOptions = {
   /** The table to create. Default: `pessoas`. */
   readonly into?: string;
   /** The revision of the training algorithm. Revisions 1 and 2 use UTC days instead of São Paulo's. */
   readonly algorithm?: Algorithm | undefined;
+  /** Whether loans mature only up to the day to which defaults are known. Default: from algorithm 8 on. */
+  readonly awaitsDefaults?: boolean | undefined;
   /**
    * Other model versions to compare on these applicants, with conflicting features renamed by `asRival`. Their
    * variables are added, as far as `applications` selects them.
    */
   readonly rivals?: readonly Rival[] | undefined;
+  /** Further columns of the applications, such as features that are no variables. */
+  readonly alsoSelect?: readonly string[];
   readonly signal?: AbortSignal | undefined;
 };
 
@@ -307,14 +354,22 @@ type GatherOptions = {
  * and its default, and `_decidida` is `aprovada` as the query gave it.
  * `_retida` marks the hold-out, 30 % by the hash of the id: no scorecard is trained on it, so all versions
  * can be compared on it.
+ * @returns the day up to which loans have matured
  * @throws ExpectedError if a column is personal or missing, an id is repeated, or the SQL is invalid
  */
 export const gatherPeople = async (
   deps: PeopleDeps,
   declaration: ModelDeclaration,
   { asOf, snapshots }: TrainingAsOf,
-  { into = people, rivals = [], algorithm = currentAlgorithm, signal }: GatherOptions = {},
-): Promise<void> => {
+  options: GatherOptions = {},
+): Promise<{ knownUntil: string }> => {
+  const {
+    into = people,
+    rivals = [],
+    algorithm = currentAlgorithm,
+    awaitsDefaults = algorithm > 7,
+    signal,
+  } = options;
   await requireSnapshots(deps, snapshots);
 
   const { session } = deps;
@@ -332,22 +387,24 @@ export const gatherPeople = async (
   requireExactCategories(declaration, applicationRows.columns);
   if (declaration.weight) await requireWeights(session, applicationRows.relation, declaration.weight);
 
+  const knownUntil =
+    awaitsDefaults && declaration.contracts !== undefined
+      ? await findKnownDay(
+          deps,
+          declaration,
+          { contracts: contractRows.relation, asOf },
+          { snapshots, signal },
+        )
+      : asOf;
+  const window = { months: declaration.months, asOf: knownUntil };
+
   const optional = ({ columns }: QueryResult, name: string): string => (columns.has(name) ? name : 'NULL');
-  const values = new Map([
-    ...inputsOf(declaration).map(({ name, kind }) => [name, valueSql(name, kind)] as const),
-    ...groupsOf(declaration).map((name) => [name, valueSql(name, 'category')] as const),
-  ]);
-  for (const each of protectedOf(declaration))
-    if (each.kind === 'number')
-      values.set(each.name, await rangeSql(session, applicationRows.relation, each));
-  for (const { variable, kind } of rivals.flatMap(({ card }) => card.characteristics))
-    if (applicationRows.columns.has(variable)) values.set(variable, valueSql(variable, kind));
-  const own = [...values].map(([name, sql]) => `${sql} AS ${quoteName(name)}`);
+  const own = await valuesSql(session, applicationRows, declaration, options);
   const day = `DATE ${quoteText(asOf)}`;
   await session.connection.run(`CREATE OR REPLACE TABLE ${into} AS
     WITH contratos AS (
-      SELECT CAST(proposta_id AS VARCHAR) AS _chave, ${outcomeSql({ ...declaration, asOf })} AS _resultado,
-        CAST(data_contrato AS DATE) AS _dia_contrato, ${defaultDaySql({ ...declaration, asOf })} AS _dia_inadimplencia,
+      SELECT CAST(proposta_id AS VARCHAR) AS _chave, ${outcomeSql(window)} AS _resultado,
+        CAST(data_contrato AS DATE) AS _dia_contrato, ${defaultDaySql(window)} AS _dia_inadimplencia,
         CAST(${optional(contractRows, 'resultado')} AS DOUBLE) AS _retorno
       FROM ${contractRows.relation} WHERE CAST(data_contrato AS DATE) <= ${day}
     ), propostas AS (
@@ -365,4 +422,5 @@ export const gatherPeople = async (
         ELSE error('applications: expected propensao above 0 and at most 1, found ' || _propensao) END AS _peso,
       md5_number_lower(_chave) % 100 < 30 AS _retida
     FROM propostas LEFT JOIN contratos USING (_chave)`);
+  return { knownUntil };
 };

@@ -1,4 +1,5 @@
 import { sum } from '../../shared/sum.ts';
+import { failsAnyRuleSql } from '../knock-outs/rules-sql.ts';
 import { peopleOf, totalOf } from '../scorecard/counts.ts';
 import { missingSql, outOfRangeSql, unknownSql } from '../scorecard/score-sql.ts';
 import {
@@ -8,10 +9,12 @@ import {
   isOutOfRange,
   isUnknown,
   type Person,
+  pointsOf,
   scoreOf,
   type UnknownPolicy,
 } from '../scorecard/scorecard.ts';
 import type { Artefact } from './artefact.ts';
+import type { Scores } from './scores.ts';
 
 /** An application is referred to a person if more than `maxMissing` of these variables have no value. */
 type ReferralRule = { readonly variables: readonly Characteristic[]; readonly maxMissing: number };
@@ -76,7 +79,7 @@ export const outOfRangeValues = (
     .filter((each) => isOutOfRange(each, person[each.variable]))
     .map(({ variable }) => ({ variable, value: Number(person[variable]) }));
 
-type Rules = Pick<Artefact, 'card' | 'approve' | 'algorithm' | 'onnx'>;
+type Rules = Pick<Artefact, 'card' | 'approve' | 'algorithm' | 'onnx' | 'explainedGaps'>;
 
 /** An imported model has no points that bound a value's effect, and earlier algorithms did not use them. */
 const refersEveryUnknown = ({ algorithm = 1, onnx }: Rules): boolean => algorithm < 4 || onnx !== undefined;
@@ -90,44 +93,72 @@ type Bound = (characteristic: Characteristic) => number;
 const worstPoints: Bound = ({ bins }) => Math.min(0, ...bins.map(({ points }) => points));
 const bestPoints: Bound = ({ bins }) => Math.max(0, ...bins.map(({ points }) => points));
 
+/** A variable that the definition does not allow to be missing, and the points that its worst bin has less than a null. */
+type Gap = { readonly characteristic: Characteristic; readonly loss: number };
+
+/** More than any score. An imported model has no worst bin, so any value might have refused the application. */
+const unboundedLoss = 10_000;
+
+/** A null that training did not measure is left out if it is referred as an unknown value, which has the same bound. */
+const unexplainedGaps = (rules: Rules): Gap[] =>
+  rules.card.characteristics
+    .filter(({ variable }) => !rules.explainedGaps?.includes(variable))
+    .filter((each) => !(each.unknown === 'refer' && isUnknown(each, null)))
+    .map((characteristic) => ({
+      characteristic,
+      loss: rules.onnx ? unboundedLoss : pointsOf(characteristic, null) - worstPoints(characteristic),
+    }))
+    .filter(({ loss }) => loss > 0);
+
 /**
  * Whether a person must decide the application: too many values are missing, a variable refers a number that is far
- * out of range, or the decision depends on the bins in which the unknown values with the policy `refer` belong.
+ * out of range, the decision depends on the bins in which the unknown values with the policy `refer` belong, or an
+ * approval depends on a missing value that the definition does not explain.
+ * @param score needed for an imported model
  */
-export const needsReferral = (rules: Rules, person: Person): boolean => {
+export const needsReferral = (
+  rules: Rules,
+  person: Person,
+  score: number = scoreOf(rules.card, person).score,
+): boolean => {
+  const lacks = ({ variable }: Characteristic): boolean => (person[variable] ?? null) === null;
   const { variables, maxMissing } = referralRule(rules);
-  if (variables.filter(({ variable }) => (person[variable] ?? null) === null).length > maxMissing)
-    return true;
+  if (variables.filter(lacks).length > maxMissing) return true;
   if (rules.card.characteristics.some((each) => isReferredForRange(each, person[each.variable]))) return true;
 
   const unknown = referable(rules).filter((each) => isUnknown(each, person[each.variable]));
-  if (unknown.length === 0) return false;
-  if (refersEveryUnknown(rules)) return true;
+  if (unknown.length > 0 && refersEveryUnknown(rules)) return true;
 
-  const { score } = scoreOf(rules.card, person);
-  const passes = (bound: Bound): boolean => score + sum(unknown.map(bound)) >= rules.approve.from;
-  return passes(bestPoints) && !passes(worstPoints);
+  const losses = unexplainedGaps(rules).map(({ characteristic, loss }) => (lacks(characteristic) ? loss : 0));
+  const best = score + sum(unknown.map(bestPoints));
+  const worst = score + sum(unknown.map(worstPoints)) - sum(losses);
+  return best >= rules.approve.from && worst < rules.approve.from;
 };
 
 /** The terms of the referral rule that do not depend on the cut-off. */
-const referralTermsSql = (rules: Rules, score: string) => {
+const referralTermsSql = (
+  rules: Rules,
+  score: string,
+): { isCertain: string; best: string; worst: string } => {
   const { variables, maxMissing } = referralRule(rules);
   const missing = ['0', ...variables.map((each) => `${missingSql(each)}::INT`)].join(' + ');
   const ranged = rules.card.characteristics.filter(({ refersOutOfRange }) => refersOutOfRange);
-  const isCertain = [`${missing} > ${maxMissing}`, ...ranged.map(outOfRangeSql)].join(' OR ');
   const hasUnknown = ['false', ...referable(rules).map(unknownSql)].join(' OR ');
+  const certain = [`${missing} > ${maxMissing}`, ...ranged.map(outOfRangeSql)];
 
-  const scoreAt = (bound: Bound): string =>
-    [score, ...referable(rules).map((each) => `${unknownSql(each)}::INT * ${bound(each)}`)].join(' + ');
-  return { isCertain, hasUnknown, scoreAt };
-};
+  const changeAt = (bound: Bound): string => {
+    const changes = referable(rules).map((each) => `${unknownSql(each)}::INT * ${bound(each)}`);
+    return `CASE WHEN ${hasUnknown} THEN ${['0', ...changes].join(' + ')} ELSE 0 END`;
+  };
+  const losses = unexplainedGaps(rules).map(
+    ({ characteristic, loss }) => `${missingSql(characteristic)}::INT * ${loss}`,
+  );
 
-/** Returns SQL for the highest cut-off that approves an application without a referral, or null if none does. */
-export const approvedUpToSql = (rules: Rules, score: string): string => {
-  const { isCertain, hasUnknown, scoreAt } = referralTermsSql(rules, score);
-  const withUnknown = refersEveryUnknown(rules) ? 'NULL' : scoreAt(worstPoints);
-
-  return `CASE WHEN ${isCertain} THEN NULL WHEN ${hasUnknown} THEN ${withUnknown} ELSE ${score} END`;
+  return {
+    isCertain: [...certain, ...(refersEveryUnknown(rules) ? [hasUnknown] : [])].join(' OR '),
+    best: `${score} + ${changeAt(bestPoints)}`,
+    worst: [`${score} + ${changeAt(worstPoints)}`, ...losses].join(' - '),
+  };
 };
 
 /**
@@ -136,15 +167,18 @@ export const approvedUpToSql = (rules: Rules, score: string): string => {
  * spellings that occur in that relation.
  */
 export const referralSql = (rules: Rules, score: string): string => {
-  const { isCertain, hasUnknown, scoreAt } = referralTermsSql(rules, score);
-  const passes = (bound: Bound): string => `(${scoreAt(bound)} >= ${rules.approve.from})`;
-  const isDecisive = refersEveryUnknown(rules)
-    ? 'true'
-    : `${passes(bestPoints)} AND NOT ${passes(worstPoints)}`;
+  const { isCertain, best, worst } = referralTermsSql(rules, score);
+  const { from } = rules.approve;
 
-  return `(${isCertain} OR CASE WHEN ${hasUnknown} THEN ${isDecisive} ELSE false END)`;
+  return `(${isCertain} OR CASE WHEN ${worst} < ${from} THEN ${best} >= ${from} ELSE false END)`;
+};
+
+/** Returns SQL for the highest cut-off that approves an application, or null if it is referred or knocked out at any. */
+export const approvedUpToSql = (rules: Rules, { card, score, knockOuts }: Scores): string => {
+  const { isCertain, worst } = referralTermsSql({ ...rules, card }, score);
+  return `CASE WHEN NOT (${failsAnyRuleSql(knockOuts)} OR ${isCertain}) THEN ${worst} END`;
 };
 
 /** A SQL condition for the applications that a version approves. A referred one is not approved. */
-export const approvalSql = (rules: Rules, score: string): string =>
-  `(${score} >= ${rules.approve.from} AND NOT ${referralSql(rules, score)})`;
+export const approvalSql = (rules: Rules, scores: Scores): string =>
+  `coalesce(${approvedUpToSql(rules, scores)} >= ${rules.approve.from}, false)`;

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { allRows, quoteName } from '../../platform/duckdb/session.ts';
+import { type RuleSql, rulesSql } from '../knock-outs/rules-sql.ts';
 import { scorePeopleBy, withUsualValues } from '../scorecard/onnx.ts';
 import { scoreSql } from '../scorecard/score-sql.ts';
 import type { Person, Scorecard } from '../scorecard/scorecard.ts';
@@ -17,6 +18,7 @@ export type Scores = {
    * A SQL condition that is true for rows outside the version's training data, on which it can be evaluated.
    */
   readonly isFresh: string;
+  readonly knockOuts: readonly RuleSql[];
 };
 
 const batchSize = 10_000;
@@ -28,14 +30,17 @@ const batchSize = 10_000;
  */
 export const scoresOf = async (
   { session: { connection } }: Pick<PeopleDeps, 'session'>,
-  { card: stored, onnx, periods }: Pick<Artefact, 'card' | 'onnx' | 'periods'>,
+  version: Pick<Artefact, 'card' | 'onnx' | 'periods' | 'knockOuts'>,
   { exact = false } = {},
 ): Promise<Scores> => {
+  const { card: stored, onnx, periods } = version;
+  const knockOuts = await rulesSql(connection, version, people);
   const card = exact ? stored : await withSpellings(connection, stored, people);
   const until = periods?.trainedUntil;
   if (!onnx)
     return {
       card,
+      knockOuts,
       score: scoreSql(card),
       isFresh: until ? `(_retida OR _mes > ${dateSql(until)})` : '_retida',
     };
@@ -63,6 +68,7 @@ export const scoresOf = async (
   appender.closeSync();
   return {
     card,
+    knockOuts,
     score: `(SELECT pontos FROM ${table} WHERE chave = _chave)`,
     // Rows without dates are taken to be the ones that the modeller held out.
     isFresh: `(_mes > ${dateSql(onnx.learnedUntil)} OR _mes = ${undatedMonth})`,

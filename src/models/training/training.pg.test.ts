@@ -88,7 +88,7 @@ describe('a scorecard with a declared special code', () => {
     expect((await desk.model('reproduce', 'raros', '1')).found).toBe(version.versionId);
   });
 
-  test("batch scoring gives a table's rows the same scores as the API, and a second run replaces the scored rows", async () => {
+  test("batch scoring gives a table's rows the same scores as the API, and `--replace` removes the earlier rows", async () => {
     const from = 'SELECT * FROM credito.carteira';
     await desk.model(
       'score',
@@ -110,6 +110,7 @@ describe('a scorecard with a declared special code', () => {
       'id',
       '--table',
       'credito.notas',
+      '--replace',
     );
     expect(counts).toMatchObject({ rows: 61, referred: 1 });
     const rows = await desk.sql(

@@ -3,9 +3,11 @@
 import { readBooleanWord } from '../../platform/columns/read.ts';
 import { allRows, type DuckSession, quoteName } from '../../platform/duckdb/session.ts';
 import { editDistance } from '../../shared/edit-distance.ts';
-import { groupsOf, inputsOf, type ModelDeclaration } from '../definition/declaration.ts';
+import { groupsOf, inputsOf, knockOutsOf, type ModelDeclaration } from '../definition/declaration.ts';
 import { sourcePart } from '../features/add-features.ts';
 import { whereSql } from '../features/join-sql.ts';
+import { isListed, kindOfRule } from '../knock-outs/rules.ts';
+import { distinctValues } from '../knock-outs/rules-sql.ts';
 import { columnsOf, partRelation } from '../queries.ts';
 import { fold } from '../scorecard/spelling.ts';
 import { maturedSql, people } from './people.ts';
@@ -55,6 +57,25 @@ const absentCategories = async (
   return notices;
 };
 
+/** A misspelt value in a rule's list would let through the applicants that the rule is meant for. */
+const absentRuleValues = async (
+  session: DuckSession,
+  declaration: ModelDeclaration,
+): Promise<Unmatched[]> => {
+  const notices: Unmatched[] = [];
+  for (const rule of knockOutsOf(declaration).filter((each) => kindOfRule(each) === 'category')) {
+    const found = await distinctValues(session.connection, people, rule);
+    const field = `knockOuts.${rule.name}.${rule.in ? 'in' : 'notIn'}`;
+
+    for (const value of rule.in ?? rule.notIn ?? []) {
+      if (typeof value === 'string' && !found.some((text) => isListed([value], text))) {
+        notices.push({ code: 'absent-value', field, value });
+      }
+    }
+  }
+  return notices;
+};
+
 const absentFilterValues = async (
   session: DuckSession,
   { features = [] }: ModelDeclaration,
@@ -82,7 +103,13 @@ const absentFilterValues = async (
 const optionalColumns = { applications: ['valor', 'aprovada', 'propensao'], contracts: ['resultado'] };
 
 const misspeltColumns = async (session: DuckSession, declaration: ModelDeclaration): Promise<Unmatched[]> => {
-  const used = [...Object.keys(declaration.variables), ...groupsOf(declaration), declaration.weight];
+  const tested = knockOutsOf(declaration).map(({ field }) => field);
+  const used = [
+    ...Object.keys(declaration.variables),
+    ...groupsOf(declaration),
+    ...tested,
+    declaration.weight,
+  ];
 
   const notices: Unmatched[] = [];
   for (const part of (['applications', 'contracts'] as const).filter(
@@ -120,6 +147,7 @@ export const findUnmatched = async (
   periods: Periods,
 ): Promise<Unmatched[]> => [
   ...(await absentCategories(session, declaration)),
+  ...(await absentRuleValues(session, declaration)),
   ...(await absentFilterValues(session, declaration)),
   ...(await misspeltColumns(session, declaration)),
   ...(await tooFewMonths(session, declaration, periods)),

@@ -1,7 +1,7 @@
 import { allRows, quoteName } from '../../platform/duckdb/session.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { sum } from '../../shared/sum.ts';
-import { groupsOf, type ModelDeclaration } from '../definition/declaration.ts';
+import { fairnessGroupsOf, type ModelDeclaration } from '../definition/declaration.ts';
 import type { ScoredBand } from '../scorecard/counts.ts';
 import { effectiveSize } from '../scorecard/counts.ts';
 import { foldSql } from '../scorecard/spelling.ts';
@@ -9,6 +9,7 @@ import type { Artefact } from './artefact.ts';
 import { type Distribution, readApprovable } from './distribution.ts';
 import { type PeopleDeps, people, undatedMonth } from './people.ts';
 import { type Scores, scoresOf } from './scores.ts';
+import { countSwaps, type SwapCounts } from './swap-counts.ts';
 
 /**
  * The counts of the applicants who share a score. `good` and `bad` count, with sampling weights, the matured
@@ -28,11 +29,16 @@ export type Segment = {
   readonly approvable?: Distribution['approvable'];
 };
 
+export type Grouping = { readonly group: string; readonly segments: readonly Segment[] };
+
 /** The counts behind a version's validation report, stored so that the API can render it without the lake. */
 export type Validation = {
   /** By application month, oldest first. A data set without dates has one segment, named null. */
   readonly months: readonly Segment[];
-  readonly groups: readonly { readonly group: string; readonly segments: readonly Segment[] }[];
+  readonly groups: readonly Grouping[];
+  /** The definition's `segments`, which are not checked for fairness. Absent, like `swaps`, before release 0.12. */
+  readonly segments?: readonly Grouping[];
+  readonly swaps?: SwapCounts;
 };
 
 /** The maximum number of segments per group. Less frequent values are merged into one additional segment. */
@@ -75,20 +81,24 @@ export const validate = async (
   artefact: Artefact,
 ): Promise<Validation> => {
   const scores = await scoresOf(deps, artefact);
-  const groups: Validation['groups'][number][] = [];
-  for (const group of groupsOf(declaration)) {
+  const countBy = async (group: string): Promise<Grouping> => {
     const column = quoteName(group);
     // Merge the spellings of a value into one segment. Separately, each could be too small for the fairness
     // check to flag.
     const merged = `(SELECT * REPLACE (min(${column}) OVER (PARTITION BY ${foldSql(column)}) AS ${column}) FROM ${people})`;
     const largest = `SELECT ${column} FROM ${merged} WHERE ${column} IS NOT NULL GROUP BY 1 ORDER BY count(*) DESC, 1 LIMIT ${maxSegments}`;
     const key = `CASE WHEN ${column} IS NULL OR ${column} IN (${largest}) THEN ${column} ELSE '${otherSegment}' END`;
-    groups.push({ group, segments: await segmentsBy(deps, key, scores, merged) });
-  }
+    return { group, segments: await segmentsBy(deps, key, scores, merged) };
+  };
 
   const months = await segmentsBy(deps, `nullif(_mes, ${undatedMonth})::VARCHAR`, scores);
   const approvable = await readApprovable(deps, artefact, scores);
-  return { months: months.map((each) => ({ ...each, approvable: approvable.get(each.name) ?? [] })), groups };
+  return {
+    months: months.map((each) => ({ ...each, approvable: approvable.get(each.name) ?? [] })),
+    groups: await Array.fromAsync(fairnessGroupsOf(declaration), countBy),
+    segments: await Array.fromAsync(declaration.segments ?? [], countBy),
+    swaps: await countSwaps(deps, { artefact, scores }),
+  };
 };
 
 type VersionKey = { readonly model: string; readonly number: number };

@@ -5,13 +5,14 @@ import type { Undone } from '../../platform/journal/undone.ts';
 import type { OutboxDeps } from '../../platform/messaging/outbox.ts';
 import { type Tx, transaction } from '../../platform/postgres/pool.ts';
 import { loadWithCutOff, storeCutOff } from './cut-off.ts';
-import { championStacks, currentRoles, lockRoles, promote, roleHistory } from './roles.ts';
+import { championStacks, currentRoles, isRetired, lockRoles, promote, retire, roleHistory } from './roles.ts';
 import { listVersions, loadArtefact } from './versions.ts';
 
 type ReplayDeps = OutboxDeps & { readonly db: Pool; readonly clock: () => Date };
 
 const about = { model: z.string(), area: z.string().nullable() };
 const championEntry = z.object({ ...about, number: z.number(), versionId: z.string() });
+const retirementEntry = z.object(about);
 const cutOffEntry = z.object({
   ...about,
   cutOff: z.number(),
@@ -36,7 +37,7 @@ const replayRollback = async (
   const versions = await listVersions(tx, model);
   const history = await roleHistory(tx, model);
   const current = history.find(({ role }) => role === 'champion');
-  if (!current) return undefined;
+  if (!current || current.to !== null) return undefined;
   const stack = (championStacks(history).at(-1) ?? []).flatMap((number) =>
     versions.filter((each) => each.number === number),
   );
@@ -83,15 +84,33 @@ const replayCutOff = async (
   return true;
 };
 
+/** Retires a model again, unless a version has been promoted since the restore. Returns whether it is retired. */
+const replayRetirement = async (
+  { clock }: ReplayDeps,
+  tx: Tx,
+  { model, at }: Dated<typeof retirementEntry>,
+): Promise<boolean> => {
+  const promoted = (await roleHistory(tx, model)).find(
+    ({ role, reason }) => role === 'champion' && reason !== change.reason,
+  );
+  if (promoted && promoted.from < new Date(at)) {
+    await retire(tx, model, { ...change, at: clock() });
+  }
+  return isRetired(tx, model);
+};
+
 /**
- * Reapplies the rollbacks and raised cut-offs that a restore lost. Promotions and lowered cut-offs could
+ * Reapplies the retirements, rollbacks and raised cut-offs that a restore lost. Promotions and lowered cut-offs could
  * grant more credit, so they are only listed. Idempotent.
  */
 export const replayModels = async (deps: ReplayDeps, backlog: Backlog): Promise<Undone[]> => {
   const champions = Map.groupBy(entriesOf(backlog, 'model.champion', championEntry), ({ model }) => model);
   const cutOffs = Map.groupBy(entriesOf(backlog, 'model.cut-off', cutOffEntry), ({ model }) => model);
+  const retirements = new Map(
+    entriesOf(backlog, 'model.retired', retirementEntry).map((each) => [each.model, each]),
+  );
   const undone: Undone[] = [];
-  for (const model of new Set([...champions.keys(), ...cutOffs.keys()]))
+  for (const model of new Set([...champions.keys(), ...cutOffs.keys(), ...retirements.keys()]))
     await transaction(deps.db, async (tx) => {
       await lockRoles(tx, model);
       const list = ({ area, at }: { area: string | null; at: string }, reapplied: boolean, text: string) =>
@@ -116,6 +135,12 @@ export const replayModels = async (deps: ReplayDeps, backlog: Backlog): Promise<
           await replayCutOff(deps, tx, cutOff, last?.versionId),
           `cut-off set to ${cutOff.cutOff}`,
         );
+
+      // A promotion after the retirement is lost too, and is only listed.
+      const retirement = retirements.get(model);
+      if (retirement) {
+        list(retirement, await replayRetirement(deps, tx, retirement), 'the model was retired');
+      }
     });
   return undone;
 };

@@ -34,7 +34,8 @@ const fileRequestsSql = `FROM model_change_requests r WHERE model = $1 AND NOT E
 
 /**
  * Whether changes need two people: if the current definition says so, or that of the version or of the champion. The
- * champion's counts, because otherwise one person could avoid the rule by training a version without it.
+ * champion's counts, because otherwise one person could avoid the rule by training a version without it. It still
+ * counts once the model is retired.
  * @param current undefined if this process cannot read the file. An open request that no version explains then shows that
  * the file has the rule.
  */
@@ -52,7 +53,7 @@ export const needsTwoPeople = async (
 
   const { rowCount } = await db.query(
     `SELECT FROM model_versions v WHERE model = $1 AND ${hasRuleSql}
-       AND (number = $2 OR number = (SELECT number FROM model_roles WHERE model = $1 AND role = 'champion' AND upper_inf(during)))`,
+       AND (number = $2 OR number = (SELECT number FROM model_roles WHERE model = $1 AND role IN ('champion', 'retired') AND upper_inf(during)))`,
     [model, number],
   );
   return Boolean(rowCount);

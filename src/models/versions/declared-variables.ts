@@ -9,14 +9,15 @@ export type DeclaredVariables = {
 
 const laterVersionsSql = prepared(
   'models.declared_variables',
-  `SELECT number, ARRAY(SELECT jsonb_object_keys(declaration::jsonb -> 'variables')) AS names
+  `SELECT number, ARRAY(SELECT jsonb_object_keys(declaration::jsonb -> 'variables')
+       UNION SELECT value ->> 'field' FROM jsonb_each(declaration::jsonb -> 'knockOuts')) AS names
    FROM model_versions WHERE model = $1 AND number > $2 ORDER BY number`,
 );
 
 /** Versions are immutable, so each is read once for a database. */
 const caches = new WeakMap<Db, Map<string, DeclaredVariables>>();
 
-/** Returns the variables that any version of a model declares. */
+/** Returns the variables, and the fields of knock-out rules, that any version of a model declares. */
 export const declaredVariables = async (db: Db, model: string): Promise<DeclaredVariables> => {
   const cache = caches.get(db) ?? new Map<string, DeclaredVariables>();
   caches.set(db, cache);

@@ -1,8 +1,9 @@
 import { plainCount } from '../../shared/wording/counted.ts';
 import { dayWords, quantity } from '../../shared/wording/formats.ts';
+import type { ClosedGap } from '../training/gaps.ts';
 import type { Unmatched } from '../training/unmatched.ts';
 import { otherSegment } from '../training/validation.ts';
-import { decimal } from '../wording.ts';
+import { decimal, percent } from '../wording.ts';
 
 /**
  * What the promotion gate found in a version. `subject` is the variable or group concerned. These objects are stored with
@@ -11,7 +12,19 @@ import { decimal } from '../wording.ts';
 export type Objection =
   | { readonly code: 'unexplored' | 'worse-calibration' | 'other-rows' | 'one-person' }
   | { readonly code: 'incomparable'; readonly isRekeyed?: true }
-  | { readonly code: 'missing' | 'identifier' | 'protected' | 'constant' | 'empty'; readonly subject: string }
+  | {
+      readonly code:
+        | 'missing'
+        | 'identifier'
+        | 'protected'
+        | 'constant'
+        | 'empty'
+        | 'filled-later'
+        | 'no-defaults';
+      readonly subject: string;
+    }
+  | ({ readonly code: 'closed-gap' } & ClosedGap)
+  | { readonly code: 'refused-as-repaid'; readonly applications: number }
   /** `iv` is null if the evidence is a bin in which nearly everybody defaulted. */
   | { readonly code: 'leak'; readonly subject: string; readonly iv: number | null }
   | {
@@ -39,12 +52,13 @@ export type Objection =
       readonly error: number;
     }
   | { readonly code: 'high-auc'; readonly auc: number }
+  | { readonly code: 'low-auc'; readonly auc: number; readonly min: number }
   | { readonly code: 'cut-off'; readonly points: number }
   | { readonly code: 'not-compared'; readonly champion: number; readonly command: string }
   | { readonly code: 'duplicates'; readonly variables: readonly string[]; readonly correlation: number }
-  | { readonly code: 'labels'; readonly variables: readonly string[] }
+  | { readonly code: 'labels' | 'callers'; readonly variables: readonly string[] }
   | Unmatched
-  | { readonly code: 'stalled'; readonly lastDay: string }
+  | { readonly code: 'late-defaults'; readonly knownUntil: string }
   /** An objection of which an earlier release stored only the English text. */
   | { readonly code: 'recorded'; readonly text: string };
 
@@ -108,8 +122,20 @@ const english: Sentences = {
     `the column ${column} of \`${part}\` has no effect: if you mean ${meant}, select it under that name`,
   'few-months': ({ months }) =>
     `\`outOfTimeMonths: ${months}\` leaves at most one matured month for training: lower it, or remove it`,
-  stalled: ({ lastDay }) =>
-    `\`contracts\` has no contract or default after ${lastDay}, so loans that were still open then count as good: load the later rows, or train with --as-of ${lastDay}`,
+  'late-defaults': ({ knownUntil }) =>
+    `defaults are known only until ${knownUntil}, so loans that were still open then were left out: load the later defaults or, if there were none, set \`defaultsKnownUntil\``,
+  'filled-later': ({ subject }) =>
+    `${subject} is empty in the training months, so it can be used only once the loans that have it mature`,
+  'no-defaults': ({ subject }) =>
+    `one bin of ${subject} has many applicants and no default, as if they had been refused: give those no contract or outcome, or give a \`justification\``,
+  'refused-as-repaid': ({ applications }) =>
+    `${plainCount(applications, 'refused application')} would count as repaid loans: where \`aprovada\` is false, select no contract or outcome`,
+  'closed-gap': ({ subject, matured, recent }) =>
+    `${subject} is missing in ${Math.round(100 * matured)} % of the matured loans, but in ${Math.round(100 * recent)} % of the new applications, as a column that was filled in later is: remove it, or give a \`justification\``,
+  'low-auc': ({ auc, min }) =>
+    `it hardly ranks applicants: its AUC is ${auc.toFixed(3)}, and at least ${min.toFixed(2)} is required; add variables that predict defaults`,
+  callers: ({ variables }) =>
+    `callers' recent requests would get no decision, because they lack what it needs (${variables.join(', ')}): have the callers send it first`,
   recorded: ({ text }) => text,
 };
 
@@ -156,8 +182,19 @@ const portuguese: Sentences = {
   'misspelt-column': ({ column, meant }) => `A coluna ${column} é ignorada; o modelo só reconhece ${meant}.`,
   'few-months': ({ months }) =>
     `Com ${quantity(months, 'mês', 'meses')} fora do tempo, resta no máximo um mês maturado para o treino.`,
-  stalled: ({ lastDay }) =>
-    `Não há contratos nem inadimplências depois de ${dayWords(lastDay)}: os contratos então em aberto contam como bons.`,
+  'late-defaults': ({ knownUntil }) =>
+    `A inadimplência só era conhecida até ${dayWords(knownUntil)}; os contratos então em aberto ficaram fora do treino.`,
+  'filled-later': ({ subject }) => `${subject} está vazia nos meses do treino.`,
+  'no-defaults': ({ subject }) =>
+    `Uma faixa de ${subject} tem muitas propostas e nenhum inadimplente: elas podem ter sido recusadas.`,
+  'refused-as-repaid': ({ applications }) =>
+    `O treino contou ${quantity(applications, 'proposta recusada', 'propostas recusadas')} entre os contratos pagos.`,
+  'closed-gap': ({ subject, matured, recent }) =>
+    `${subject} falta em ${percent(matured)} dos contratos maturados, mas em ${percent(recent)} das propostas novas: pode ter sido preenchida depois.`,
+  'low-auc': ({ auc, min }) =>
+    `Mal separa bons e maus pagadores: AUC ${decimal(auc, 3)}; o mínimo é ${decimal(min)}.`,
+  callers: ({ variables }) =>
+    `Pedidos recentes ficariam sem decisão, por não enviarem: ${variables.join(', ')}.`,
   recorded: ({ text }) => text,
 };
 

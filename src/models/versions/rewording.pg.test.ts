@@ -29,7 +29,7 @@ beforeAll(async () => {
   declaration = { ...declaration, promote: 'two_people' };
   await desk.define(declaration);
   await desk.model('train', 'r');
-  for (const person of ['ana', 'bia']) await promoteAs(person, '2', '--overrule', 'few-defaults');
+  for (const person of ['ana', 'bia']) await promoteAs(person, '2', '--despite-objections');
 });
 afterAll(async () => {
   vi.unstubAllEnvs();
@@ -50,7 +50,9 @@ test('a rewording keeps the scores and the overruled objections, and still needs
   expect(await desk.text('reword', 'r')).toMatch(/already overruled.*promote r 3/s);
 
   for (const _ of [1, 2]) expect(await promoteAs('ana', '3')).toMatchObject({ status: 'requested' });
-  expect(await pendingChanges(desk.db, 'r')).toMatchObject([{ overruled: [{ code: 'few-defaults' }] }]);
+  expect(await pendingChanges(desk.db, 'r')).toMatchObject([
+    { overruled: [{ code: 'few-defaults' }, { code: 'low-auc' }] },
+  ]);
   expect(await promoteAs('bia', '3')).toMatchObject({ status: 'applied' });
 
   const decision = await apply();

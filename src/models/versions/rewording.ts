@@ -18,8 +18,10 @@ export const changesBeyondWording = (one: ModelDeclaration, other: ModelDeclarat
   ];
 };
 
-const scoringOf = ({ definition: _, variables: __, ...scoring }: Artefact): unknown =>
-  JSON.parse(JSON.stringify(scoring));
+const scoringOf = ({ definition: _, variables: __, knockOuts = [], ...scoring }: Artefact): unknown => {
+  const conditions = knockOuts.map(({ reason: _reason, source: _source, ...condition }) => condition);
+  return JSON.parse(JSON.stringify({ ...scoring, conditions }));
+};
 
 /** Whether two artefacts give every applicant the same score, probability and decision. */
 export const scoreAlike = (one: Artefact, other: Artefact): boolean =>

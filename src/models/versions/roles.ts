@@ -6,9 +6,10 @@ import { notifyArea } from '../events.ts';
 import { dropChangeRequests } from './approvals.ts';
 import { loadWithCutOff, storeCutOff } from './cut-off.ts';
 import { type Objection, objectionId, objectionText, overruledSql } from './objection-wording.ts';
-import type { Version } from './versions.ts';
+import { findVersion, type Version } from './versions.ts';
 
-export type Role = 'champion' | 'challenger';
+/** `retired` is held by the last champion of a model that no longer decides. */
+export type Role = 'champion' | 'challenger' | 'retired';
 
 export type RoleAssignment = {
   readonly role: Role;
@@ -46,6 +47,17 @@ export const currentRoles = async (db: Db, model: string): Promise<Roles> => {
   return { champion: of('champion'), challenger: of('challenger') };
 };
 
+/** The models that decide, each with its champion. */
+export const listChampions = async (db: Db): Promise<{ model: string; number: number }[]> => {
+  const { rows } = await db.query<{ model: string; number: number }>(
+    "SELECT model, number FROM model_roles WHERE role = 'champion' AND upper_inf(during) ORDER BY model",
+  );
+  return rows;
+};
+
+export const isRetired = async (db: Db, model: string): Promise<boolean> =>
+  (await db.query<{ role: Role }>(rolesSql([model]))).rows.some(({ role }) => role === 'retired');
+
 export type RoleChange = {
   readonly by: string;
   readonly reason: string;
@@ -59,8 +71,7 @@ export const lockRoles = async (tx: Tx, model: string): Promise<void> => {
 
 /**
  * Ends the current role assignment and starts the next at the same database timestamp, so that readers always
- * see exactly one champion. An undefined `number` leaves the role vacant, which is allowed only for the
- * challenger.
+ * see exactly one champion. An undefined `number` leaves the role vacant.
  */
 const replaceHolder = async (
   tx: Tx,
@@ -119,6 +130,7 @@ export const promote = async (
   const approveOf = async (each: number) => (await loadWithCutOff(tx, model, each)).approve;
   const cutOffBefore = champion === undefined ? null : (await approveOf(champion)).from;
   const { from: cutOff, maxProbability: probability } = await approveOf(number);
+  await replaceHolder(tx, model, 'retired', undefined, given);
   await replaceHolder(tx, model, 'champion', number, given);
   // If the version inherited the former champion's cut-off, store it as this version's cut-off.
   const own = await approveOf(number);
@@ -142,6 +154,39 @@ export const promote = async (
     detail: { reason: given.reason, before: champion ?? null, objections, cutOffBefore, cutOff },
   });
   await notifyArea(deps, tx, { type: 'model.promoted', areaId, at, model, version: number });
+};
+
+/**
+ * Ends a model's decisions and monitoring. Like a rollback, it grants no credit, so it needs no second person.
+ * @returns the version that was the champion; undefined if there was none, and nothing has changed
+ */
+export const retire = async (
+  tx: Tx,
+  model: string,
+  { at, ...given }: RoleChange & { readonly at: Date },
+): Promise<number | undefined> => {
+  await lockRoles(tx, model);
+  const { champion } = await currentRoles(tx, model);
+  if (champion === undefined) {
+    return undefined;
+  }
+
+  await replaceHolder(tx, model, 'champion', undefined, given);
+  await replaceHolder(tx, model, 'challenger', undefined, given);
+  await replaceHolder(tx, model, 'retired', champion, given);
+  await dropChangeRequests(tx, model);
+
+  const { areaId } = await findVersion(tx, model, String(champion));
+  const { by, reason } = given;
+  await recordAudit(tx, {
+    at,
+    by,
+    areaId,
+    action: 'model.retire',
+    resource: `${model} ${champion}`,
+    detail: { reason },
+  });
+  return champion;
 };
 
 export class ObjectionsError extends ExpectedError {

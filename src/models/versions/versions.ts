@@ -2,7 +2,7 @@ import { ExpectedError } from '../../platform/errors.ts';
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
 import { declarationSchema, type ModelDeclaration } from '../definition/declaration.ts';
-import { type Artefact, readArtefact } from '../training/artefact.ts';
+import { type Artefact, readArtefact, withExplainedGaps } from '../training/artefact.ts';
 import type { Evaluation } from '../training/evaluation.ts';
 import type { FittedVersion } from '../training/fit-version.ts';
 import type { TrainingAsOf } from '../training/people.ts';
@@ -138,13 +138,13 @@ export const loadArtefact = (db: Db, model: string, number: number): Promise<Art
   const known = kept.get(key);
   if (known) return known;
   const loading = db
-    .query<{ artefact: string }>('SELECT artefact FROM model_versions WHERE model = $1 AND number = $2', [
-      model,
-      number,
-    ])
+    .query<{ artefact: string; declaration: string }>(
+      'SELECT artefact, declaration FROM model_versions WHERE model = $1 AND number = $2',
+      [model, number],
+    )
     .then(({ rows }) => {
       if (!rows[0]) throw new Error(`model ${model} has no version ${number}`);
-      return readArtefact(rows[0].artefact);
+      return withExplainedGaps(readArtefact(rows[0].artefact), JSON.parse(rows[0].declaration));
     });
   loading.catch(() => kept.delete(key));
   const oldest = kept.size >= maxRetained ? kept.keys().next().value : undefined;

@@ -148,6 +148,13 @@ it("if a restore loses a credit model's rollback from version 2 to 3 and a later
   expect(await champion()).toBe(3);
 });
 
+it('a credit model that was retired stays retired after a restore', async () => {
+  await givenChampions(1);
+  await lose(() => model('retire'));
+  await reconcile();
+  expect(await champion()).toBeUndefined();
+});
+
 it('reconciliation does not apply the score cut-off of a rolled-back credit model to the model in production', async () => {
   await givenChampions(1);
   const cutOff = async () => (await loadWithCutOff(site.pool(), 'giro', 1)).approve.from;

@@ -26,7 +26,7 @@ reapplied:
   legal_holds: [privacy.hold]
   mandate_subscriptions: [desk.unsubscribed]
   model_cut_offs: [model.cut-off]
-  model_roles: [model.champion]
+  model_roles: [model.champion, model.retired]
   publications: [lake.publication]
   relatorios: [person.erasure]
   relatorios_programados: [desk.schedule-deleted]

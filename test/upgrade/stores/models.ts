@@ -75,5 +75,9 @@ export const models: Store<Awaited<ReturnType<typeof decide>>> = {
 
   write: async (current, { result }) => {
     assert.deepEqual((await decide(current, 'p-2')).result, result);
+
+    await current.text(...words('model retire kept --reason encerrado'));
+    await current.text(...words('model promote kept 1 --reason retomado'));
+    assert.deepEqual((await decide(current, 'p-3')).result, result);
   },
 };

@@ -116,6 +116,8 @@ const words: Record<string, string> = {
   'alert.block': 'Bloqueou um endereço, por um alerta',
   'alert.undo': 'Desfez ação de alerta',
   'model.train': 'Treinou modelo',
+  'model.retire': 'Aposentou o modelo',
+  'model.export': 'Exportou os dados de treino',
   'model.unpin': 'Liberou os dados de treino',
   'model.change_request': 'Pediu uma mudança no modelo',
   'model.cut_off': 'Mudou o corte do modelo',

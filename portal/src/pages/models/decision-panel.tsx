@@ -123,6 +123,7 @@ const Decision = ({ decision: data }: { decision: CreditDecision }) => {
           </p>
         )}
       </div>
+      <FailedRules decision={data} />
       <Parts decision={data} />
       <Section
         title="Para o cliente"
@@ -143,6 +144,24 @@ const valueWords = (value: CreditDecision['parts'][number]['value']): string => 
   if (typeof value === 'boolean') return value ? 'sim' : 'não';
   return typeof value === 'number' ? value.toLocaleString('pt-BR') : (value ?? 'sem valor');
 };
+
+const FailedRules = ({ decision: { knockOuts = [], withheld } }: { decision: CreditDecision }) =>
+  knockOuts.length > 0 && (
+    <Section title="Regras eliminatórias">
+      <ul className="dotted">
+        {knockOuts.map(({ rule, field, value, isMissing, action, reason, source }) => (
+          <li key={rule}>
+            {isMissing
+              ? `Falta o dado para conferir: ${reason}`
+              : `${action === 'refuse' ? 'Recusa' : 'Encaminha'}: ${reason}`}{' '}
+            <span className="soft">
+              ({source}: {withheld?.includes(field) ? 'oculto' : valueWords(value)})
+            </span>
+          </li>
+        ))}
+      </ul>
+    </Section>
+  );
 
 const Parts = ({ decision: { parts, withheld } }: { decision: CreditDecision }) => {
   const maxPoints = Math.max(1, ...parts.map(({ points }) => Math.abs(points)));

@@ -6,6 +6,7 @@ import { Notice } from '../../parts/notice.tsx';
 import { QueryResult } from '../../parts/query-result.tsx';
 import { Table } from '../../parts/table.tsx';
 import { percent } from '../insights/period.ts';
+import { unreachableApproval, type Wanted } from './cut-off-form.ts';
 import { decimal, periodWords } from './model-figures.ts';
 
 type Figure = { readonly name: string; readonly before: string; readonly after: string };
@@ -31,6 +32,42 @@ const figuresOf = ({ before, after, comparison }: CreditModelEffect): Figure[] =
   }
   return figures;
 };
+
+type SwapSet = NonNullable<CreditModelEffect['swapSet']>;
+
+const swapRows = [
+  { key: 'swappedOut', name: 'Perdem a aprovação' },
+  { key: 'swappedIn', name: 'Ganham a aprovação' },
+  { key: 'kept', name: 'Seguem aprovadas' },
+] as const;
+
+const defaultWords = ({ loans, defaults }: SwapSet['recent']['kept']): string =>
+  loans === 0 ? '–' : `${percent(defaults / loans)} de ${count(loans)}`;
+
+/** The applicants whose decision changes, with the defaults of the matured months, or else those so far. */
+const Swaps = ({ swapSet: { recent, matured } }: { swapSet: SwapSet }) => (
+  <>
+    <Table
+      items={swapRows}
+      keyOf={({ key }) => key}
+      columns={[
+        { name: 'Quem muda', of: ({ name }) => name },
+        { name: 'Propostas', className: 'number', of: ({ key }) => count(recent[key].applications) },
+        {
+          name: 'Inadimplência',
+          className: 'number',
+          of: ({ key }) => defaultWords((matured ?? recent)[key]),
+        },
+      ]}
+    />
+    <p className="faint">
+      {matured
+        ? `A inadimplência é a dos contratos maturados${periodWords(matured)}, que mudariam do mesmo modo.`
+        : 'A inadimplência é a que os seus contratos tiveram até agora.'}{' '}
+      Só contam contratos fora do treino; de quem foi recusado, nada se sabe.
+    </p>
+  </>
+);
 
 const Callers = ({
   callers: { words, refused, unknown },
@@ -62,9 +99,10 @@ const Definition = ({
       <div>
         <p className="soft">O que muda na definição:</p>
         <ul className="dotted model-fields">
-          {fields.map(({ field, before, after }) => (
+          {fields.map(({ field, words }) => (
             <li key={field}>
-              <code>{field}</code>: {before ?? 'não definido'} → <strong>{after ?? 'não definido'}</strong>
+              {words.field}: {words.before ?? 'não havia'} →{' '}
+              <strong>{words.after ?? 'deixa de haver'}</strong>
             </li>
           ))}
         </ul>
@@ -75,7 +113,7 @@ const Definition = ({
 
 /** Shows what a promotion or a new cut-off changes. */
 export const Effect = ({ effect }: { effect: CreditModelEffect }) => {
-  const { applications, before, after, comparison, callers, definition } = effect;
+  const { applications, before, after, comparison, swapSet, callers, definition } = effect;
   const hasTwoVersions = before !== null && before.version !== after.version;
 
   return (
@@ -97,6 +135,7 @@ export const Effect = ({ effect }: { effect: CreditModelEffect }) => {
         {comparison &&
           ` A AUC é a dos mesmos contratos, fora do treino de ambas; o erro da diferença é de ${decimal(comparison.error, 3)}.`}
       </p>
+      {swapSet && <Swaps swapSet={swapSet} />}
       {callers && <Callers callers={callers} />}
       {definition && <Definition change={definition} />}
     </div>
@@ -107,19 +146,22 @@ export const Effect = ({ effect }: { effect: CreditModelEffect }) => {
 export const EffectPreview = ({
   model,
   version,
-  cutOff,
+  wanted,
 }: {
   model: string;
   version: number;
-  cutOff?: number;
+  wanted?: Wanted;
 }) => {
   const answer = useApiQuery('GET /v1/models/{model}/versions/{version}/effect', {
     path: { model, version: String(version) },
-    query: { cutOff },
+    query: { ...wanted },
     keep: true,
     uncached: true,
   });
 
+  if (answer.error?.type === 'validation-failed') {
+    return <p className="soft">{unreachableApproval.text}</p>;
+  }
   return (
     <QueryResult to={answer} waiting="Calculando o efeito">
       {(effect) => <Effect effect={effect} />}

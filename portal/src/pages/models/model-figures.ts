@@ -111,6 +111,7 @@ const alertTitles = [
   ['default_rate', 'A inadimplência não é a que o modelo esperava'],
   ['early_defaults', 'Os contratos recentes já têm mais inadimplência do que o esperado'],
   ['quality', 'Faltam dados nas propostas'],
+  ['late_outcomes', 'As inadimplências deixaram de chegar'],
   ['volume', 'O volume de propostas mudou'],
   ['approval_rate', 'A taxa de aprovação mudou'],
   ['portfolio', 'Os números da carteira mudaram'],
@@ -121,11 +122,13 @@ export const modelWords = ({
   alerts,
   measuredAt,
   measured,
-}: Pick<CreditModel, 'alerts' | 'measuredAt' | 'measured'>): {
+  retiredAt,
+}: Pick<CreditModel, 'alerts' | 'measuredAt' | 'measured' | 'retiredAt'>): {
   tone: 'good' | 'warn' | 'bad' | 'off';
   word: string;
   title: string;
 } => {
+  if (retiredAt) return { tone: 'off', word: 'Aposentado', title: 'O modelo não decide nem é monitorado' };
   if (measuredAt === null)
     return { tone: 'off', word: 'Sem medição', title: 'O modelo ainda não foi medido' };
   if (alerts.length === 0 && measured === false)

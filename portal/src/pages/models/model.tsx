@@ -26,7 +26,7 @@ import { ScoreChart } from './score-chart.tsx';
 import { Versions } from './versions.tsx';
 import { Vintages } from './vintages.tsx';
 import './models.css';
-import { money, quantity } from '../../../../src/shared/wording/formats.ts';
+import { dayWords, money, quantity } from '../../../../src/shared/wording/formats.ts';
 
 const route = getRouteApi('/modelos/$model');
 
@@ -71,6 +71,7 @@ export const ModelPage = () => {
             {found.scores && found.figures.length > 0 && <ScoreChart scores={found.scores} />}
             {found.live && <LiveDecisions live={found.live} />}
             {found.drift.length > 0 && <Drift title="O que mudou nas propostas" drift={found.drift} />}
+            {found.knockOuts && <Rules rules={found.knockOuts} />}
             <Pending model={found} />
             <CutOff model={found} />
             <Versions model={found} />
@@ -108,9 +109,19 @@ const newestSample = (
 };
 
 const Figures = ({ model }: { model: CreditModel }) => {
-  const { figures, months } = model;
+  const { figures, months, cutOff, measuredCutOff } = model;
+  const atCutOff = measuredCutOff === undefined ? undefined : `corte ${count(measuredCutOff)}`;
+  const sampleAtCutOff = (name: 'precision' | 'recall'): string =>
+    [newestSample(figures, name), atCutOff].filter(Boolean).join(', ');
+
   return (
     <div>
+      {measuredCutOff !== undefined && measuredCutOff !== cutOff && (
+        <p className="soft">
+          Precisão, recall e a aprovação pelo modelo foram medidos com o corte de {count(measuredCutOff)}{' '}
+          pontos. O de {count(cutOff)} entra no próximo monitoramento.
+        </p>
+      )}
       <div className="month-figures">
         <MonthChart
           name="AUC"
@@ -135,13 +146,13 @@ const Figures = ({ model }: { model: CreditModel }) => {
         />
         <MonthChart
           name="Precisão"
-          about={newestSample(figures, 'precision')}
+          about={sampleAtCutOff('precision')}
           line={lineOf(figures, ({ real }) => real?.precision)}
           words={percent}
         />
         <MonthChart
           name="Recall"
-          about={newestSample(figures, 'recall')}
+          about={sampleAtCutOff('recall')}
           line={lineOf(figures, ({ real }) => real?.recall)}
           words={percent}
         />
@@ -163,6 +174,7 @@ const Figures = ({ model }: { model: CreditModel }) => {
         {figures.some(({ modelApprovalRate }) => modelApprovalRate !== undefined) && (
           <MonthChart
             name="O modelo aprova"
+            about={atCutOff}
             line={lineSoFar(figures, ({ modelApprovalRate }) => modelApprovalRate)}
             words={percent}
           />
@@ -214,6 +226,8 @@ const Figures = ({ model }: { model: CreditModel }) => {
         de {counted(months, 'mês', 'meses')}, a menos que a inadimplência já o supere; nos demais, é o valor
         até agora. AUC, KS, precisão e recall usam só contratos fora do treino. Precisão é a inadimplência
         abaixo do corte; recall, a parte dos inadimplentes que o corte recusa.
+        {model.defaultsKnownUntil &&
+          ` A inadimplência é conhecida até ${dayWords(model.defaultsKnownUntil)}.`}
       </p>
     </div>
   );
@@ -238,6 +252,22 @@ const LiveDecisions = ({ live: { months, recent } }: { live: NonNullable<CreditM
       <Drift title={`O que mudou nos últimos ${count(recent.decisions)} pedidos`} drift={recent.drift} />
     )}
   </>
+);
+
+const Rules = ({ rules }: { rules: NonNullable<CreditModel['knockOuts']> }) => (
+  <Section title="Regras eliminatórias" aside={<small>últimos três meses</small>}>
+    <Table
+      className="named"
+      items={rules}
+      keyOf={({ rule }) => rule}
+      columns={[
+        { name: 'Motivo', of: ({ reason }) => reason },
+        { name: 'Ação', of: ({ action }) => (action === 'refuse' ? 'Recusa' : 'Encaminha') },
+        { name: 'Propostas', className: 'number', of: ({ applies }) => percent(applies) },
+        { name: 'Sem o dado', className: 'number wide-only', of: ({ missing }) => percent(missing) },
+      ]}
+    />
+  </Section>
 );
 
 /** Shows each variable's drift since training, highest PSI first. */

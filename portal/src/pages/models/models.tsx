@@ -59,11 +59,14 @@ const columnsOf = (
   },
   {
     name: 'Situação',
-    of: ({ severity, measuredAt }) => (
-      <StateWord tone={severity ? severities[severity].tone : measuredAt ? 'good' : 'off'}>
-        {severity ? severities[severity].word : measuredAt ? 'Em ordem' : 'Sem medição'}
-      </StateWord>
-    ),
+    of: ({ severity, measuredAt, isRetired }) =>
+      isRetired ? (
+        <StateWord tone="off">Aposentado</StateWord>
+      ) : (
+        <StateWord tone={severity ? severities[severity].tone : measuredAt ? 'good' : 'off'}>
+          {severity ? severities[severity].word : measuredAt ? 'Em ordem' : 'Sem medição'}
+        </StateWord>
+      ),
   },
   { name: 'Área', className: 'wide-only', of: ({ areaId }) => areaId && areaName(areaId) },
   {

@@ -5,7 +5,7 @@ import { defaultAlerts } from './default-alerts.ts';
 
 const asOf = '2026-09-01';
 const context = {
-  asOf,
+  knownUntil: asOf,
   calibration: { intercept: 0, slope: -1, people: 10_000 },
   errors: { centre: 0, level: 0.03, slope: 0 },
   open: [],
@@ -83,4 +83,15 @@ test('only an open excess of defaults lowers the limits, and a shortfall does no
   expect(defaultAlerts(nearLimit, context)).toEqual([]);
   expect(defaultAlerts(nearLimit, { ...context, open: [excess] })).toHaveLength(1);
   expect(defaultAlerts(nearLimit, { ...context, open: [{ ...excess, direction: 'below' }] })).toEqual([]);
+});
+
+test('loans that were signed after the day to which defaults are known have none to expect', () => {
+  const young = vintagesOf(
+    9,
+    (month) => month > 6 && { isMatured: false, ...defaulted(month === 7 ? 50 : 0) },
+  );
+
+  expect(defaultAlerts(young, { ...context, knownUntil: '2026-08-14' })).toMatchObject([
+    { name: 'early_defaults', month: '2026-07-01' },
+  ]);
 });

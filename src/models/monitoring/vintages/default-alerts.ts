@@ -19,7 +19,8 @@ import type { Signing, Vintage } from './vintages.ts';
 const minExcess = 0.2;
 
 export type DefaultsContext = {
-  readonly asOf: string;
+  /** The day to which defaults are known. Loans have aged only up to it. */
+  readonly knownUntil: string;
   readonly calibration: Calibration;
   /** Absent for versions trained before release 0.9. */
   readonly errors: CalibrationSample['errors'] | undefined;
@@ -46,7 +47,7 @@ const timingOf = (matured: readonly Vintage[]): Timing => {
     total += count;
     return total;
   });
-  return { shareAt: (age) => (reached[age] ?? total) / total, defaults: total };
+  return { shareAt: (age) => (age < 0 ? 0 : (reached[age] ?? total) / total), defaults: total };
 };
 
 const totalOf = ({ signings }: Vintage, field: keyof Signing): number =>
@@ -66,16 +67,14 @@ const calibrationError = (vintage: Vintage, { calibration, errors }: DefaultsCon
 
 const compare = (vintage: Vintage, timing: Timing, context: DefaultsContext): Comparison[] => {
   const { month, signings, defaults, dispersion } = vintage;
-  const inWindow = totalOf(vintage, 'predicted');
-  if (inWindow === 0) {
+  const today = dayNumber(context.knownUntil);
+  const actual = sum(defaults.map(({ heldOut }) => heldOut));
+  const expected = sum(signings.map(({ day, predicted }) => predicted * timing.shareAt(today - day)));
+  if (expected === 0) {
     return [];
   }
 
-  const today = dayNumber(context.asOf);
-  const actual = sum(defaults.map(({ heldOut }) => heldOut));
-  const expected = sum(signings.map(({ day, predicted }) => predicted * timing.shareAt(today - day)));
-
-  const reached = Math.min(1, expected / inWindow);
+  const reached = Math.min(1, expected / totalOf(vintage, 'predicted'));
   const timingError = Math.sqrt((1 - reached) / (reached * timing.defaults));
   const sharedError = expected * Math.hypot(calibrationError(vintage, context), timingError);
 

@@ -46,10 +46,10 @@ const isUnfinished = (vintages: readonly Vintage[], month: string, asOf: string)
 };
 
 /** The share of loans in default after 1, 2, … months, up to the age that nearly all of them have reached. */
-const defaultsByAge = (vintage: Vintage, asOf: string, months: number): number[] => {
+const defaultsByAge = (vintage: Vintage, knownUntil: string, months: number): number[] => {
   const { signings, defaults, isMatured } = vintage;
   const { loans } = progressAt(vintage);
-  const today = dayNumber(asOf);
+  const today = dayNumber(knownUntil);
 
   const shares: number[] = [];
   for (let month = 1; month <= months; month++) {
@@ -67,7 +67,12 @@ const defaultsByAge = (vintage: Vintage, asOf: string, months: number): number[]
 export const ageFigures = (
   vintages: readonly Vintage[],
   month: string,
-  { asOf, months, hasContracts }: { asOf: string; months: number; hasContracts: boolean },
+  {
+    asOf,
+    knownUntil,
+    months,
+    hasContracts,
+  }: { asOf: string; knownUntil: string; months: number; hasContracts: boolean },
 ): Pick<MonthFigures, 'unfinished' | 'matured' | 'defaultsSoFar' | 'defaultsByAge'> => {
   const vintage = vintages.find((each) => each.month === month);
   if (!vintage) {
@@ -79,6 +84,6 @@ export const ageFigures = (
     unfinished: isUnfinished(vintages, month, asOf),
     matured: vintage.isMatured,
     ...(loans > 0 && { defaultsSoFar: sum(vintage.defaults.map(({ all }) => all)) / loans }),
-    ...(hasContracts && { defaultsByAge: defaultsByAge(vintage, asOf, months) }),
+    ...(hasContracts && { defaultsByAge: defaultsByAge(vintage, knownUntil, months) }),
   };
 };

@@ -7,6 +7,7 @@ import { minIdAt } from '../../shared/ids.ts';
 import { sumOf } from '../../shared/sum.ts';
 import type { OtherFields } from '../decisions/other-fields.ts';
 import { featureNames } from '../definition/features.ts';
+import { ruleInputs } from '../knock-outs/rules.ts';
 import type { Artefact } from '../training/artefact.ts';
 import { type DeclaredVariables, declaredVariables } from '../versions/declared-variables.ts';
 import { loadArtefact } from '../versions/versions.ts';
@@ -16,12 +17,20 @@ export const callersSchema = z.object({
   features: z
     .array(z.string())
     .describe('The new features. A request needs either `customer` or their values, and not both.'),
+  ruleFields: z
+    .array(z.string())
+    .describe(
+      'The fields of new knock-out rules. A request without one is referred, and counts as refused here.',
+    ),
   requests: z
     .int()
     .describe(
       'The requests of the 30 days up to the latest one, at most 50,000. It is 0 if callers need change nothing.',
     ),
   refused: z.int().describe('Those that the version would refuse.'),
+  isStillRefused: z
+    .boolean()
+    .describe("Whether any of those is among its caller's last 100 requests. The gate then objects."),
   unknown: z.int().describe('Those of which it was not recorded whether they sent what the version needs.'),
   lastRefusedAt: z
     .string()
@@ -34,12 +43,17 @@ export type Callers = z.output<typeof callersSchema>;
 const recentMs = 30 * 86_400_000;
 const maxRequests = 50_000;
 
-type Inputs = { readonly variables: readonly string[]; readonly features: readonly string[] };
+/** A caller has changed once this many of its requests in a row have what a version needs. */
+const lastRequests = 100;
 
-const inputsOf = ({ card, features }: Artefact): Inputs => {
-  const computed = featureNames(features);
-  const names = card.characteristics.map(({ variable }) => variable);
-  return { variables: names.filter((name) => !computed.includes(name)), features: computed };
+type Inputs = Readonly<Record<'variables' | 'features' | 'ruleFields', readonly string[]>>;
+
+const inputsOf = (artefact: Artefact): Inputs => {
+  const features = featureNames(artefact.features);
+  const sent = (inputs: readonly { variable: string }[]): string[] =>
+    inputs.map(({ variable }) => variable).filter((name) => !features.includes(name));
+
+  return { variables: sent(artefact.card.characteristics), features, ruleFields: sent(ruleInputs(artefact)) };
 };
 
 /** Requests that sent the same fields to the same version. */
@@ -49,6 +63,8 @@ type RequestGroup = {
   readonly others: OtherFields | null;
   readonly count: number;
   readonly lastAt: Date;
+  /** Whether any is among its caller's last requests. */
+  readonly isCurrent: boolean;
 };
 
 const recentRequests = async (db: Db, model: string): Promise<RequestGroup[]> => {
@@ -63,9 +79,10 @@ const recentRequests = async (db: Db, model: string): Promise<RequestGroup[]> =>
 
   const { rows } = await db.query<RequestGroup>(
     `SELECT versao AS version, snapshots IS NOT NULL AS "hasComputedFeatures", outros_campos AS others,
-       count(*)::int, max(data_decisao) AS "lastAt"
-     FROM (SELECT versao, snapshots, outros_campos, data_decisao FROM decisoes_credito
-       WHERE modelo = $1 AND decisao_id >= $2 ORDER BY decisao_id DESC LIMIT $3) recent
+       count(*)::int, max(data_decisao) AS "lastAt", min(place) <= ${lastRequests} AS "isCurrent"
+     FROM (SELECT *, row_number() OVER (PARTITION BY cliente_id ORDER BY decisao_id DESC) AS place
+       FROM (SELECT decisao_id, cliente_id, versao, snapshots, outros_campos, data_decisao FROM decisoes_credito
+         WHERE modelo = $1 AND decisao_id >= $2 ORDER BY decisao_id DESC LIMIT $3) newest) recent
      GROUP BY 1, 2, 3`,
     [model, minIdAt('dec', new Date(at.getTime() - recentMs)), maxRequests],
   );
@@ -86,7 +103,7 @@ const outcomeOf = (
     ...(hasComputedFeatures ? [] : earlier.features),
     ...(others?.variables ?? []),
   ];
-  const needed = [...next.variables, ...(hasCustomer ? [] : next.features)];
+  const needed = [...next.variables, ...next.ruleFields, ...(hasCustomer ? [] : next.features)];
   const missing = needed.filter((name) => !sent.includes(name));
   const sendsFeature = hasCustomer && next.features.some((name) => sent.includes(name));
 
@@ -108,8 +125,12 @@ export const callersOf = async (db: Db, model: string, champion: number, next: n
   const after = inputsOf(await loadArtefact(db, model, next));
   const variables = after.variables.filter((name) => !before.variables.includes(name));
   const features = after.features.filter((name) => !before.features.includes(name));
+  const ruleFields = after.ruleFields.filter(
+    (name) => ![...before.variables, ...before.ruleFields].includes(name),
+  );
 
-  const groups = variables.length + features.length > 0 ? await recentRequests(db, model) : [];
+  const groups =
+    variables.length + features.length + ruleFields.length > 0 ? await recentRequests(db, model) : [];
   const declared = await declaredVariables(db, model);
   const byOutcome: Record<Outcome, RequestGroup[]> = { accepted: [], refused: [], unknown: [] };
   for (const group of groups) {
@@ -122,8 +143,10 @@ export const callersOf = async (db: Db, model: string, champion: number, next: n
   return {
     variables,
     features,
+    ruleFields,
     requests: total(groups),
     refused: total(byOutcome.refused),
+    isStillRefused: byOutcome.refused.some(({ isCurrent }) => isCurrent),
     unknown: total(byOutcome.unknown),
     lastRefusedAt: refusedAt.sort().at(-1) ?? null,
   };
