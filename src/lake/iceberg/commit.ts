@@ -178,7 +178,7 @@ export const writeMetadata = async (
   metadata: TableMetadata,
 ): Promise<string> => {
   const location = `${metadata.location}/metadata/${String(version).padStart(5, '0')}-${randomUUID()}.metadata.json`;
-  await writeLocation(store, location, formatMetadata(metadata));
-  cacheMetadata(store, location, metadata);
+  const length = await writeLocation(store, location, formatMetadata(metadata));
+  cacheMetadata(store, { location, metadata, length });
   return location;
 };

@@ -1,6 +1,7 @@
 import { gunzipSync } from 'node:zlib';
 import { type GetOptions, ObjectExistsError, type PutBody, type Store } from '../../platform/store/store.ts';
 import { messageOf } from '../../shared/errors.ts';
+import { sumOf } from '../../shared/sum.ts';
 import {
   decodeManifest,
   decodeManifestList,
@@ -54,20 +55,29 @@ export const writeLocation = async (store: Store, location: string, body: PutBod
   }
 };
 
-/**
- * Cache of recently read or written metadata files. They are immutable, and parsing them is most of a
- * commit's cost.
- */
-const recentMetadata = new WeakMap<Store, Map<string, TableMetadata>>();
-const maxRecent = 16;
+type Cached = { readonly location: string; readonly metadata: TableMetadata; readonly length: number };
 
-export const cacheMetadata = (store: Store, location: string, metadata: TableMetadata): void => {
-  const recent = recentMetadata.get(store) ?? new Map<string, TableMetadata>();
+/**
+ * Each table's last read or written metadata file, by its folder. The files are immutable, and parsing them is most of a
+ * commit's cost. A plan or a pass visits every table several times, so many small files are kept, or a few large ones.
+ */
+const recentMetadata = new WeakMap<Store, Map<string, Cached>>();
+const maxRecent = { files: 16, length: 8 * 1024 * 1024 };
+
+const folderOf = (location: string): string => location.slice(0, location.lastIndexOf('/'));
+
+export const cacheMetadata = (store: Store, cached: Cached): void => {
+  const recent = recentMetadata.get(store) ?? new Map<string, Cached>();
   recentMetadata.set(store, recent);
-  recent.delete(location);
-  recent.set(location, metadata);
-  const [oldest] = recent.keys();
-  if (recent.size > maxRecent && oldest !== undefined) recent.delete(oldest);
+  recent.delete(folderOf(cached.location));
+  recent.set(folderOf(cached.location), cached);
+
+  let total = sumOf([...recent.values()], ({ length }) => length);
+  for (const [folder, { length }] of recent) {
+    if (recent.size <= maxRecent.files || total <= maxRecent.length) break;
+    recent.delete(folder);
+    total -= length;
+  }
 };
 
 /** A metadata file is outside the store, damaged, or of a format that Lastro does not read. Trying again does not help. */
@@ -77,15 +87,15 @@ export class OutsideStoreError extends MetadataError {}
 
 /** @throws MetadataError, or the store's error */
 export const readMetadata = async (store: Store, location: string): Promise<TableMetadata> => {
-  const known = recentMetadata.get(store)?.get(location);
-  if (known) return known;
+  const known = recentMetadata.get(store)?.get(folderOf(location));
+  if (known?.location === location) return known.metadata;
   if (keyOf(store, location) === null) throw new OutsideStoreError(outsideStore(store, location));
 
   const bytes = await readLocation(store, location);
   try {
     const text = bytes[0] === 0x1f && bytes[1] === 0x8b ? gunzipSync(bytes) : bytes;
     const metadata = parseMetadata(text.toString(), location);
-    cacheMetadata(store, location, metadata);
+    cacheMetadata(store, { location, metadata, length: text.length });
     return metadata;
   } catch (cause) {
     throw new MetadataError(messageOf(cause), { cause });

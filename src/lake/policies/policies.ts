@@ -17,11 +17,7 @@ import type { Schema } from '../iceberg/schema/schema.ts';
 
 const ownFile = fileURLToPath(new URL('./policies.json', import.meta.url));
 
-/**
- * Reads the file of `LAKE_POLICIES`, or the built-in one.
- * @throws ExpectedError
- */
-export const readPolicies = async (file: string = ownFile): Promise<Policies> => {
+const parseFile = async (file: string): Promise<Policies> => {
   try {
     const policies = policiesSchema.parse(JSON.parse(await readTextFile(file)));
     return {
@@ -35,6 +31,15 @@ export const readPolicies = async (file: string = ownFile): Promise<Policies> =>
     );
   }
 };
+
+const ownPolicies = openOnce(() => parseFile(ownFile));
+
+/**
+ * Reads the file of `LAKE_POLICIES`, or the built-in one.
+ * @throws ExpectedError
+ */
+export const readPolicies = (file?: string): Promise<Policies> =>
+  file === undefined ? ownPolicies() : parseFile(file);
 
 /** The policies that LAKE_POLICIES describes. @throws ExpectedError */
 export const configuredPolicies = async (
