@@ -25,6 +25,7 @@ import { deleteRows } from './maintenance/remove-rows.ts';
 import { type ChangedGroups, markStale } from './model-registry/staleness.ts';
 import type { ExamineDeps } from './policies/masks/examine.ts';
 import { applyMasks, type MaskUpdate, planMasks } from './policies/masks/in-commit.ts';
+import type { SearchDeps } from './scan-groups.ts';
 
 /** The lake, and the database whose transaction a commit runs in. */
 export type CommitDeps = { readonly lake: Lake; readonly pool: Pool };
@@ -39,6 +40,8 @@ export type CommitRequest = {
   readonly id?: string;
   /** Recorded in each snapshot's summary as `lastro.run`. */
   readonly runId?: string;
+  /** The writer's idle session, in which the new files are searched for personal data. Default: a new one. */
+  readonly using?: Omit<SearchDeps, 'lake'> | undefined;
 };
 
 /**
@@ -115,7 +118,7 @@ export async function commit<T>(
 ): Promise<T | CommitResult> {
   const ordered = sortByTable(request, changes);
   if (also || ordered.length > 1) requireTransactions(lake, 'this operation');
-  const masks = await masksOf({ lake }, ordered);
+  const masks = await masksOf({ ...request.using, lake }, ordered);
 
   return transaction(pool, async (tx) => {
     if (request.fence !== 'none') await assertFence(tx, request.fence);

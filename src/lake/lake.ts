@@ -207,7 +207,7 @@ export { jdbcCatalog } from './catalog/jdbc.ts';
 export { declareViews, tablesOfView } from './catalog/views.ts';
 export { alteredColumns } from './cluster/altered-columns.ts';
 export { newWorkPrefix, openWork } from './cluster/work-tables.ts';
-export { type Change, type CommitDeps, commit, commitToDraft } from './commit.ts';
+export { type Change, type CommitDeps, type CommitRequest, commit, commitToDraft } from './commit.ts';
 export { partitionFields } from './iceberg/partitions/fields.ts';
 export { createTag, dropExpiredBranches, dropTag } from './maintenance/branches.ts';
 export { checkTable, checkTables } from './maintenance/check-table.ts';

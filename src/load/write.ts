@@ -223,7 +223,9 @@ const commitLoad = (
     readAs: readAs(work.request, selection.recipe, staged.learned, typed),
   };
 
-  return commit(work.deps, { fence, id: runId, runId }, changes, async (tx, { snapshots }) => {
+  const using = { files: work.deps.files, session: work.session };
+
+  return commit(work.deps, { fence, id: runId, runId, using }, changes, async (tx, { snapshots }) => {
     const snapshotId = snapshots[table];
     await recordFiles(tx, basis, {
       runId,

@@ -67,7 +67,7 @@ export const refreshModel = async (
     ...(partitions && { partitions }),
   };
 
-  await commit(deps, request, changes, async (tx, { snapshots }) => {
+  await commit(deps, { ...request, using: deps }, changes, async (tx, { snapshots }) => {
     const built = { basis: build.basis, snapshotId: snapshots[model.table] };
     await recordBuild(tx, model, stale, sources && baselineOf(model, built, sources));
     await inCommit?.(tx, refreshed);

@@ -233,6 +233,7 @@ const merge = async (
     ];
     await commitSilver(deps, request, mergedSets, {
       changes,
+      using: tools,
       quarantine,
       checks,
       screening,

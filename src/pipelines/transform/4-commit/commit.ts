@@ -1,4 +1,4 @@
-import { type Change, commit, findTable } from '../../../lake/lake.ts';
+import { type Change, type CommitRequest, commit, findTable } from '../../../lake/lake.ts';
 import { markIncomplete } from '../../../platform/jobs/outcomes/outcome.ts';
 import type { LeasedRun } from '../../../platform/jobs/runs.ts';
 import { letIn } from '../../../platform/ledger/kept-out.ts';
@@ -44,6 +44,7 @@ export type MergedSets = {
 /** The output of a merge: files that are stored but not yet committed. */
 export type StagedMerge = {
   readonly changes: readonly Change[];
+  readonly using: CommitRequest['using'];
   readonly quarantine: WrittenQuarantine;
   readonly checks: readonly QualityReport[];
   readonly screening: Screening;
@@ -62,33 +63,38 @@ export const commitSilver = (
   { waiting, inputHash, seen, report }: MergedSets,
   merge?: StagedMerge,
 ): Promise<void> =>
-  commit(deps, { fence: run.fence, id: run.runId, runId: run.runId }, merge?.changes ?? [], async (tx) => {
-    const { name } = pipeline;
-    if (merge?.deletions) await indexDeletions(tx, pipeline, merge.deletions);
-    await clearBlockingOutcomes(tx, pipeline);
-    if (merge) {
-      await merge.screening.record(tx, silverTable(name));
-      await recordOutcomes(tx, pipeline, merge.checks);
-      await recordReplays(tx, { pipeline: name, runId: run.runId, ...merge.quarantine });
-    }
-    await writeSilverState(tx, name, seen);
-    await mergeSets(tx, waiting, run.runId);
-    if (merge?.rejectedUpdates) await storeRejectedUpdates(tx, name, merge.rejectedUpdates);
-    for (const set of waiting.filter(({ progress }) => !progress.removes)) {
-      await closeWindow(tx, name, run, set, { ...report, inputHash });
-      await letIn(tx, { ...set, pipeline: name });
-      await closeReturnedHoles(tx, pipeline, run, set);
-    }
-    const snapshots: RunSnapshots | undefined = merge && {
-      tables: await snapshotsOf(deps, tx, name),
-      seenTo: seen.seenTo?.toISOString() ?? null,
-      changedTo: seen.changedTo?.toISOString() ?? null,
-      codeHash: seen.codeHash,
-    };
-    await markIncomplete(tx, run.runId, report.incomplete ?? []);
-    await run.finish(tx, { counts: report, details: { inputHash, snapshots } });
-    await deps.failpoint?.('at-silver-commit');
-  });
+  commit(
+    deps,
+    { fence: run.fence, id: run.runId, runId: run.runId, using: merge?.using },
+    merge?.changes ?? [],
+    async (tx) => {
+      const { name } = pipeline;
+      if (merge?.deletions) await indexDeletions(tx, pipeline, merge.deletions);
+      await clearBlockingOutcomes(tx, pipeline);
+      if (merge) {
+        await merge.screening.record(tx, silverTable(name));
+        await recordOutcomes(tx, pipeline, merge.checks);
+        await recordReplays(tx, { pipeline: name, runId: run.runId, ...merge.quarantine });
+      }
+      await writeSilverState(tx, name, seen);
+      await mergeSets(tx, waiting, run.runId);
+      if (merge?.rejectedUpdates) await storeRejectedUpdates(tx, name, merge.rejectedUpdates);
+      for (const set of waiting.filter(({ progress }) => !progress.removes)) {
+        await closeWindow(tx, name, run, set, { ...report, inputHash });
+        await letIn(tx, { ...set, pipeline: name });
+        await closeReturnedHoles(tx, pipeline, run, set);
+      }
+      const snapshots: RunSnapshots | undefined = merge && {
+        tables: await snapshotsOf(deps, tx, name),
+        seenTo: seen.seenTo?.toISOString() ?? null,
+        changedTo: seen.changedTo?.toISOString() ?? null,
+        codeHash: seen.codeHash,
+      };
+      await markIncomplete(tx, run.runId, report.incomplete ?? []);
+      await run.finish(tx, { counts: report, details: { inputHash, snapshots } });
+      await deps.failpoint?.('at-silver-commit');
+    },
+  );
 
 const snapshotsOf = async (
   { lake }: PipelineDeps,
