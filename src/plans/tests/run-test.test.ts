@@ -73,16 +73,21 @@ SELECT current_date AS a, current_timestamp AS b, localtimestamp AS c, year(age(
 });
 
 it("reads a file source's CSV, and a response's slice", async () => {
-  const pipeline = `export default ({ definePipeline, csvFile }) => definePipeline({
-    name: 'metas', about: 'Goals', windows: { full: true, every: 'day' }, source: csvFile({ pathFrom: 'METAS' }),
-    slices: [{ uf: 'SP' }, { uf: 'RJ' }],
-    silver: { key: ['uf'], columns: { uf: { type: 'string', from: { slice: 'uf' } }, meta: { type: 'int' } } } });`;
-  const yaml = `given: { bronze.metas: [m.csv, { slice: { uf: RJ }, response: m.csv }] }
-expect: { silver.metas: [{ uf: SP, meta: 7 }, { uf: RJ, meta: 7 }] }`;
+  const pipeline = (name: string, fields: string, from = '') =>
+    `export default ({ definePipeline, csvFile }) => definePipeline({
+      name: '${name}', about: 'Goals', windows: { full: true, every: 'day' }, ${fields},
+      silver: { key: ['uf'], columns: { uf: { type: 'string', ${from} }, meta: { type: 'int' } } } });`;
+  const sliced = `source: { kind: 'http', base: 'https://metas.example', path: '/{slice.uf}' }, slices: [{ uf: 'SP' }, { uf: 'RJ' }]`;
+  const yaml = `given: { bronze.arquivo: [m.csv], bronze.metas: [m.json, { slice: { uf: RJ }, response: m.json }] }
+expect: { silver.arquivo: [{ uf: MG, meta: 5 }], silver.metas: [{ uf: SP, meta: 7 }, { uf: RJ, meta: 7 }] }`;
 
-  expect(
-    await test(yaml, { 'pipelines/metas.ts': pipeline, 'tests/m.csv': 'meta,nota\n7,a\n' }),
-  ).toMatchObject(passed);
+  const files = {
+    'pipelines/arquivo.ts': pipeline('arquivo', "source: csvFile({ pathFrom: 'METAS' })"),
+    'pipelines/metas.ts': pipeline('metas', sliced, "from: { slice: 'uf' }"),
+    'tests/m.csv': 'uf,meta\nMG,5\n',
+    'tests/m.json': '[{"meta":7}]',
+  };
+  expect(await test(yaml, files)).toMatchObject(passed);
 });
 
 it('shows the differing rows with their lines, compares decimals exactly, and counts repeated rows', async () => {
