@@ -1800,6 +1800,13 @@ CREATE TABLE released_files (
   PRIMARY KEY (sha256, person_id)
 );
 
+-- src/lake: The first name of each renamed lake table, under which its codes stay hashed.
+CREATE TABLE renamed_tables (
+  table_name text NOT NULL,
+  first_name text NOT NULL,
+  PRIMARY KEY (table_name)
+);
+
 -- src/mandates: Reviewers' answers, which later orders may reuse.
 CREATE TABLE respostas_revisao (
   resposta_id text NOT NULL,

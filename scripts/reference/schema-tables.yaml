@@ -46,6 +46,7 @@ lake:
   sql_model_files: Which data files of its sources can feed which partitions of a SQL model.
   sql_model_stale: The groups of rows that each SQL model must recompute.
   sql_models: The state and sources of each SQL model.
+  renamed_tables: The first name of each renamed lake table, under which its codes stay hashed.
   tables_before_zone: The lake tables of a release that had no time zone of the installation.
 
 load:

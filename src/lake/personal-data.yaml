@@ -20,6 +20,7 @@
     lake_views: { kept: sql, plain: name about unmasks }
     sql_models: { plain: table_name reads grouping hash correction baseline zone }
     tables_before_zone: { plain: table_name }
+    renamed_tables: { plain: table_name first_name }
     engine_checks: { plain: engine passed differing }
     sql_model_files: { plain: table_name }
     sql_model_stale: { kept: group_key, plain: table_name }

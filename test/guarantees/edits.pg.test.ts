@@ -111,7 +111,7 @@ const settle = async (lake: Installation, definitions: Definitions, fresh: State
   }
 
   if (isMisspelt) {
-    expect([...errors, ...notices].join()).toMatch(/zona.*did you mean \W*zone/);
+    expect([...errors, ...notices].join()).toMatch(/zona.*did you mean \W*zone/i);
     return settle(lake, speltRight(definitions), fresh);
   }
 

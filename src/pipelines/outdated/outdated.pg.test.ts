@@ -339,7 +339,9 @@ it('a cursor that reads another table needs a whole read', async () => {
 });
 
 it('gold waits for outdated rows, until they are kept', async () => {
-  const gold = (n: number) => [{ name: 'kept_mark', key: ['n'], sql: `SELECT DISTINCT ${n} AS n FROM silver.kept` }];
+  const gold = (n: number) => [
+    { name: 'kept_mark', key: ['n'], sql: `SELECT DISTINCT ${n} AS n FROM silver.kept` },
+  ];
   await run(define('kept', { ...onlySp, gold: gold(1) }));
 
   const edited = define('kept', { gold: gold(2) });

@@ -5,6 +5,7 @@
  */
 
 import type { Db } from '../postgres/pool.ts';
+import { storedTarget, storedTargets } from './first-names.ts';
 import { codeHash, type Hasher, hashersOf, maskedCode, unmaskedBucket } from './person-codes.ts';
 import type { SuppressionDeps } from './suppressions.ts';
 
@@ -14,13 +15,17 @@ import type { SuppressionDeps } from './suppressions.ts';
  */
 export type CodeOwner = { readonly target?: string | undefined; readonly code: string };
 
-const hashOf = (hasher: Hasher, { target = 'document', code }: CodeOwner): string =>
-  codeHash(hasher, target, code);
+const hashOf = (
+  hasher: Hasher,
+  stored: (target: string) => string,
+  { target = 'document', code }: CodeOwner,
+): string => codeHash(hasher, stored(target), code);
 
 /** Returns a function that hashes a code with every known value of PERSON_ID_KEY. */
-export const codeHashing = (deps: SuppressionDeps): ((code: CodeOwner) => string[]) => {
+export const codeHashing = async (deps: SuppressionDeps): Promise<(code: CodeOwner) => string[]> => {
+  const stored = await storedTargets(deps.db);
   const hashers = hashersOf(deps);
-  return (code) => hashers.map((hasher) => hashOf(hasher, code));
+  return (code) => hashers.map((hasher) => hashOf(hasher, stored, code));
 };
 
 export const storeFormerCodes = async (
@@ -29,15 +34,16 @@ export const storeFormerCodes = async (
   target: string,
   codes: readonly { code: string; owner: CodeOwner }[],
 ): Promise<void> => {
+  const stored = await storedTargets(db);
   const rows = codes.map(({ code, owner }) => ({
-    owner: hashOf(hasher, owner),
-    ...maskedCode(hasher, target, code),
+    owner: hashOf(hasher, stored, owner),
+    ...maskedCode(hasher, stored(target), code),
   }));
   await db.query(
     `INSERT INTO former_codes (owner_hash, hash, target, masked_bucket)
      SELECT owner, hash, $1, masked FROM json_to_recordset($2) AS r (owner text, hash text, masked bigint)
      ORDER BY 1, 2 ON CONFLICT DO NOTHING`,
-    [target, JSON.stringify(rows)],
+    [stored(target), JSON.stringify(rows)],
   );
 };
 
@@ -52,7 +58,7 @@ export const readFormerCodes = async (
 ): Promise<{ hashes: Set<string>; buckets: Set<number> }> => {
   const { rows } = await deps.db.query<{ hash: string; masked: string }>(
     'SELECT hash, masked_bucket::text AS masked FROM former_codes WHERE target = $1 AND owner_hash = ANY ($2)',
-    [target, ownerHashes],
+    [await storedTarget(deps.db, target), ownerHashes],
   );
   const buckets = hashersOf(deps).flatMap((hasher) =>
     rows.flatMap((row) => unmaskedBucket(hasher, row) ?? []),
@@ -75,7 +81,7 @@ export const readClaimedHashes = async (
     `SELECT hash FROM former_codes WHERE target = $1 AND hash = ANY ($2) AND owner_hash <> ALL ($3)
      UNION ALL
      SELECT hash FROM erased_codes WHERE target = $1 AND hash = ANY ($2) AND suppression_id <> ALL ($4) AND ownership = 'own'`,
-    [target, hashes, except?.ownerHashes ?? [], except?.suppressionIds ?? []],
+    [await storedTarget(db, target), hashes, except?.ownerHashes ?? [], except?.suppressionIds ?? []],
   );
   return new Set(rows.map(({ hash }) => hash));
 };
@@ -83,7 +89,7 @@ export const readClaimedHashes = async (
 export const hasHashedCodes = async (db: Db, target: string): Promise<boolean> => {
   const { rowCount } = await db.query(
     'SELECT 1 FROM former_codes WHERE target = $1 UNION ALL SELECT 1 FROM erased_codes WHERE target = $1 LIMIT 1',
-    [target],
+    [await storedTarget(db, target)],
   );
   return rowCount === 1;
 };

@@ -5,6 +5,7 @@
 
 import { hash } from 'node:crypto';
 import type { Db } from '../postgres/pool.ts';
+import { storedTarget, storedTargets } from './first-names.ts';
 import { personIds } from './person-ids.ts';
 import { type Suppression, type SuppressionDeps, suppressionColumns } from './suppressions.ts';
 
@@ -64,10 +65,11 @@ export const rememberCodes = async (
 ): Promise<void> => {
   if (codes.length === 0) return;
 
+  const stored = await storedTargets(db);
   const rows = codes.map(({ target, code, ownership }) => ({
-    target,
+    target: stored(target),
     ownership,
-    ...maskedCode(keyHashOf, target, code),
+    ...maskedCode(keyHashOf, stored(target), code),
   }));
   await db.query(
     `INSERT INTO erased_codes AS t (code_id, suppression_id, target, hash, masked_bucket, ownership, was_erased)
@@ -81,7 +83,7 @@ export const rememberCodes = async (
 
 /**
  * Adapts a suppression to records that identify the person by a code, such as a customer number, and have no CPF. The
- * returned `hashOf` hashes a text together with that code instead of the CPF.
+ * returned `hashOf` hashes a text together with that code instead of the CPF. `target` comes from `storedTargets`.
  */
 export const boundToCode = (
   suppression: Omit<Suppression, 'hashOf'>,
@@ -101,14 +103,15 @@ export type ErasedCodes = {
 type Row = Omit<Suppression, 'hashOf' | 'keyHashOf'> & { hash: string; masked: string; ownership: Ownership };
 
 /**
- * Reads the hashed codes that these suppressions have in the column `target`. Skips codes that were hashed with a
+ * Reads the hashed codes that these suppressions have in a column. Skips codes that were hashed with a
  * PERSON_ID_KEY which this process lacks.
  */
 export const readErasedCodes = async (
   { db, personIdKeys }: SuppressionDeps,
-  target: string,
+  column: string,
   suppressionIds: readonly string[],
 ): Promise<ErasedCodes> => {
+  const target = await storedTarget(db, column);
   const { rows } = await db.query<Row>(
     `SELECT ${suppressionColumns}, hash, c.masked_bucket::text AS masked, ownership, was_erased AS "isByErasedCode"
      FROM erased_codes c JOIN suppressions s USING (suppression_id)

@@ -153,6 +153,7 @@ back:
   - sql_model_files
   - sql_model_stale
   - sql_models
+  - renamed_tables
   - tables_before_zone
   - status_envelope
   - stream_positions

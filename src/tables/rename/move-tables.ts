@@ -1,4 +1,5 @@
 /** Gives tables other names, with everything that the lake records under those names. No data file moves. */
+
 import {
   formatTableName,
   inspectTable,
@@ -14,6 +15,7 @@ import {
 } from '../../lake/lake.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import type { Tx } from '../../platform/postgres/pool.ts';
+import { recordRename } from '../../platform/privacy/first-names.ts';
 import { copyErasedRecords } from '../../platform/privacy/suppressions.ts';
 
 export type Moves = {
@@ -82,6 +84,7 @@ const moveRecords = async (tx: Tx, from: string, to: string): Promise<void> => {
   );
   await tx.query('DELETE FROM declared_tables WHERE table_name = $1', [from]);
   await copyErasedRecords(tx, from, to);
+  await recordRename(tx, from, to);
 };
 
 /** Returns the old names of the tables that it moved. */

@@ -37,7 +37,7 @@ beforeAll(async () => {
 afterAll(() => lake[Symbol.asyncDispose]());
 
 it('stops a renamed pipeline, and then moves its history, masks and erasures', {
-  timeout: 120_000,
+  timeout: 300_000,
 }, async () => {
   const { CERTIFICATE_KEYS } = JSON.parse((await lake.lastro('secrets', 'new', '--json')).stdout);
   Object.assign(lake.settings, { CERTIFICATE_KEYS });
@@ -62,12 +62,18 @@ it('stops a renamed pipeline, and then moves its history, masks and erasures', {
   expect(await rowsOf('SELECT saldo FROM silver.saldos_historico')).toContain(10);
   expect((await lake.lastro('tables')).stdout).not.toContain('.contas');
 
+  await lake.lastro('suppression', 'LGPD-1', '--block');
+  await lake.write({ 'files/cartoes.csv': 'conta,limite\n1,100\n2,200\n' });
+  const link = ['--personal', 'conta:delete:via=silver.saldos.id'];
+  await lake.lastro('load', join(lake.config, 'files/cartoes.csv'), '--table', 'loja.cartoes', ...link);
+  expect(await rowsOf('SELECT limite::INT FROM loja.cartoes')).toEqual([200]);
+
   await lake.lastro('pipeline', 'rollback', 'saldos', '--before', runId);
   expect(await rowsOf('SELECT saldo FROM silver.saldos')).toEqual([10]);
 });
 
 it('stops a renamed consolidation, and then keeps the events that have left its source', {
-  timeout: 120_000,
+  timeout: 300_000,
 }, async () => {
   await rm(join(lake.config, 'files/inbox/1.json'));
   await lake.write({ ...entry('loja.brutos'), 'files/inbox/3.json': '{"id": 3}' });

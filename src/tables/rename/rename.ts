@@ -120,7 +120,7 @@ const planConsolidation = async (deps: DropDeps, { from, to }: RenameRequest): P
 };
 
 /** @throws ExpectedError if a new name is taken, or a table would lose some of its protection */
-const checkTables = async ({ lake, pool, config }: DropDeps, { tables }: Plan): Promise<void> => {
+const checkTables = async ({ lake, config }: DropDeps, { tables }: Plan): Promise<void> => {
   const policies = await configuredPolicies(config);
   const hasEntry = (table: string): boolean =>
     unmatchedEntries(policies, [table]).length < unmatchedEntries(policies, []).length;
@@ -131,17 +131,6 @@ const checkTables = async ({ lake, pool, config }: DropDeps, { tables }: Plan): 
     }
     if (hasEntry(from) && !hasEntry(to)) {
       throw refusal(`LAKE_POLICIES has an entry for ${from}; add the same one for ${to} first`);
-    }
-
-    // Only a code's owner can be hashed again under another name, and nobody knows an erased one.
-    const { rows } = await pool.query<{ target: string }>(
-      `SELECT target FROM (SELECT target FROM erased_codes UNION SELECT target FROM former_codes) t WHERE starts_with(target, $1 || '.')`,
-      [from],
-    );
-    if (rows[0]) {
-      throw refusal(
-        `erased or removed people are recognised by hashes of ${rows[0].target}, which include its name; keep the name`,
-      );
     }
   }
 };

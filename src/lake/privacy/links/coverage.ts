@@ -1,6 +1,7 @@
 /** Counts the rows whose owner Lastro cannot identify, so that a search never appears more complete than it was. */
 
 import { allRows, quoteName, quoteText } from '../../../platform/duckdb/session.ts';
+import { currentTargets } from '../../../platform/privacy/first-names.ts';
 import { codeHashing, hasHashedCodes, readClaimedHashes } from '../../../platform/privacy/former-codes.ts';
 import type { PersonCode } from '../../../platform/privacy/person-codes.ts';
 import { suppressionIdsOf } from '../../../platform/privacy/suppressions.ts';
@@ -90,7 +91,7 @@ const stageHashedCodes = async (deps: SearchDeps, graph: LinkGraph, target: stri
            WHERE __code NOT IN (FROM ${stagedName(target)}) AND __code IS NOT NULL`,
       );
 
-  const hashing = codeHashing(erasures);
+  const hashing = await codeHashing(erasures);
   for (let from = 0; ; from += hashBatch) {
     const rows = await allRows(
       connection,
@@ -170,10 +171,13 @@ export const findUnsearched = async (
 
   // Collect the columns in which the person has codes, such as `core.clientes.cod_cliente`, to suggest `via` links to
   // them. Read `erased_codes` too, because an earlier erasure may have removed the person's rows.
-  const { rows: remembered } = await deps.pool.query<Pick<PersonCode, 'target' | 'ownership'>>(
+  const { rows } = await deps.pool.query<Pick<PersonCode, 'target' | 'ownership'>>(
     'SELECT DISTINCT target, ownership FROM erased_codes WHERE suppression_id = ANY ($1) ORDER BY 1',
     [await suppressionIdsOf(deps.lake.erasures, person.cpf)],
   );
+  const current = await currentTargets(deps.pool);
+  const remembered = rows.map((row) => ({ ...row, target: current(row.target) }));
+
   // A column that is only named like a code, such as the count `num_atrasos`, is no key if others have the same value.
   const identifying = [...(person.codes ?? []), ...remembered].filter(
     ({ target, ownership }) => ownership === 'own' || isStatedKey(graph, target),

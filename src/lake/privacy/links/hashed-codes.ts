@@ -67,7 +67,7 @@ export const formerCodeSearch = (
   return async (target, known, found = []) => {
     if (!erasures || !graph.targets.has(target)) return { codes: [], wasOthers: () => false };
 
-    const hashing = codeHashing(erasures);
+    const hashing = await codeHashing(erasures);
     const hashesOf = (code: string): string[] => hashing({ target, code });
     const hashesWith = (wanted: Ownership): string[] => [
       ...known.filter(({ ownership }) => ownership === wanted).flatMap(hashing),

@@ -1,6 +1,7 @@
 /** Remembers a person's records before an erasure changes them, so that an interrupted erasure loses no hash. */
 
 import { openStream } from '../../../../platform/duckdb/stream.ts';
+import { storedTargets } from '../../../../platform/privacy/first-names.ts';
 import { boundToCode } from '../../../../platform/privacy/person-codes.ts';
 import {
   type ErasedPerson,
@@ -161,10 +162,14 @@ export const rememberTable = async (
 
   const pattern = new RegExp(cpfPattern(person.cpf));
   const ownCodes = (person.codes ?? []).filter(({ ownership }) => ownership === 'own');
+  const stored = await storedTargets(deps.pool);
   const byCode = new Map<string, ErasedPerson>(
     ownCodes.map((each) => [
       `${each.target} ${each.code}`,
-      { cpf: unknownCpf, suppressions: [boundToCode(person.suppressions[0], each)] },
+      {
+        cpf: unknownCpf,
+        suppressions: [boundToCode(person.suppressions[0], { ...each, target: stored(each.target) })],
+      },
     ]),
   );
   const search: Search = {
