@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs, promisify } from 'node:util';
@@ -30,6 +30,7 @@ const transformation = {
     <> (SELECT sum(round((fundocomum + taxa + reserva + seguro) * 100)) FROM parcela)`,
 };
 
+const zone = ['--time-zone', 'America/Sao_Paulo'];
 const entry = join(checkout, 'src/entry/lastro.ts');
 const lastWrites = `'${process.execPath}' '${entry}' sandbox exec source 'UPDATE dbo.Parcela SET Taxa = Taxa + 1 WHERE Id % 1000 = 0'`;
 
@@ -68,7 +69,21 @@ const openMigration = async () => {
     plans += 1;
     await pool.query(`DROP DATABASE IF EXISTS ${target} WITH (FORCE)`);
     await pool.query(`CREATE DATABASE ${target}`);
-    await lastro('migrate', 'plan', '--into', planFolder(), '--name', `run${plans}`, '--include', 'Parcela');
+    await lastro(
+      'migrate',
+      'plan',
+      '--into',
+      planFolder(),
+      '--name',
+      `run${plans}`,
+      '--include',
+      'Parcela',
+      ...zone,
+    );
+
+    const file = join(planFolder(), 'plan.json');
+    const accepted = [{ finding: 'case:*', by: 'The benchmark', reason: 'It compares no text.' }];
+    await writeFile(file, JSON.stringify({ ...JSON.parse(await readFile(file, 'utf8')), accepted }));
 
     const began = performance.now();
     await lastro('migrate', 'run', planFolder());

@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
@@ -136,6 +136,9 @@ try {
   const entry = join(import.meta.dirname, '../../src/entry/lastro.ts');
   const lastro = (...args: string[]) => measure(process.execPath, [entry, 'migrate', ...args], { env });
   await lastro('plan', '--into', plan, '--name', 'lastro_target');
+  const planFile = join(plan, 'plan.json');
+  const accepted = [{ finding: 'case:*', by: 'The benchmark', reason: 'It compares no text.' }];
+  await writeFile(planFile, JSON.stringify({ ...JSON.parse(await readFile(planFile, 'utf8')), accepted }));
   // Create Lastro's own tables before measuring, as an existing installation has them.
   await measure(process.execPath, [entry, 'schema', 'upgrade'], { env });
 

@@ -129,7 +129,8 @@ export const migrateConsorcio = async (demo: Demo): Promise<string> => {
   const source = await startConsorcioSource({ parcelas: 20_000, seed: 1, url, port: 0 });
   try {
     const [plan, env] = [join(demo.examples, 'consorcio/plan'), { MIGRATE_SOURCE: source.url }];
-    await lastro(demo, ['migrate', 'run', plan], env);
+    // Each attempt serves the source on another port.
+    await lastro(demo, ['migrate', 'run', plan, '--accept-source'], env);
     return await lastro(demo, ['migrate', 'validate', plan], env);
   } finally {
     await source.close();

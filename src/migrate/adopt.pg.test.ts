@@ -5,7 +5,7 @@ import { pathToFileURL } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { runCommand } from '../../test/services/builders/command-line.ts';
-import { openMigrationFixture } from '../../test/services/builders/sqlserver.ts';
+import { acceptCase, openMigrationFixture } from '../../test/services/builders/sqlserver.ts';
 import { openDuckDb } from '../platform/duckdb/session.ts';
 import { register } from './cli.ts';
 
@@ -34,6 +34,7 @@ CREATE TABLE dbo.Conta (Id int PRIMARY KEY, Saldo money NOT NULL, Em datetimeoff
 INSERT INTO dbo.Conta VALUES (1, 922337203685477.5807, '2026-12-17 10:00:00.500 -03:00', 0x00ff), (2, 0.0001, '2026-12-18 10:00:00.000 +05:30', NULL);
 `);
   await fixture.migrate('plan', '--into', fixture.plan, '--name', 'pessoas');
+  await fixture.review(acceptCase);
   folder = join(fixture.env.LASTRO_HOME ?? '', 'dms');
   for (const table of ['Pessoa', 'Conta']) await mkdir(join(folder, 'dbo', table), { recursive: true });
   const names = 'Id,Sobrenome,Desde,Foto';
@@ -72,10 +73,6 @@ INSERT INTO dbo.Conta VALUES (1, 922337203685477.5807, '2026-12-17 10:00:00.500 
 });
 
 afterAll(() => fixture.close());
-
-it('rejects DMS files in which the NULL marker could also be a string value', async () => {
-  await expect(fixture.migrate('adopt', fixture.plan, '--dms', dms)).rejects.toThrow('surname NULL');
-});
 
 it('loads the full-load and change files of DMS, and the next run repairs truncated values', async () => {
   expect(await fixture.migrate('adopt', fixture.plan, '--dms', dms, '--dms-null', '\\N')).toEqual({

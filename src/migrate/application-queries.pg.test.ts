@@ -59,7 +59,6 @@ it.for([
     await own.move('--collation', collation);
 
     await expectSourceOrder(own.target.pool);
-    expect(await textOf(own, 'validate', own.plan)).not.toContain('code point');
   }),
 );
 
@@ -78,21 +77,20 @@ it('sorts text beside text keys as the source does, in a database created as ass
       await own.migrate('run', own.plan, '--target', url);
 
       await expectSourceOrder(client);
-      expect(await textOf(own, 'validate', own.plan, '--target', url)).not.toContain('code point');
     } finally {
       await client.end();
       await own.target.pool.query(`DROP DATABASE ${name} WITH (FORCE)`);
     }
   }));
 
-it('says in assess, plan and validate how case and order differ in the target', async () => {
+it('says in assess and plan how case and order differ in the target, and nothing of bit columns', async () => {
   for (const args of [
     ['assess', '--no-rehearsal'],
     ['plan', '--into', `${fixture.plan}2`],
-    ['validate', fixture.plan],
   ]) {
     const text = await textOf(fixture, ...args);
     for (const words of ['case', 'NULL', 'Zeca before ana']) expect(text, args[0]).toContain(words);
+    expect(text).not.toContain('bit column');
   }
 });
 
@@ -133,7 +131,9 @@ it('reports that LIKE misses padded char values, with advice that finds them', a
 });
 
 it('says that a bit is no longer compared with a number, with an equivalent that works', async () => {
-  const [, equivalent] = /Write (ativo .*?),/.exec(assessmentText(await fixture.assess({ name: 'q' }))) ?? [];
+  const [, equivalent] =
+    /Write (ativo .*?),/.exec(assessmentText({ ...(await fixture.assess({ name: 'q' })), bitColumns: 1 })) ??
+    [];
   const idsWhere = 'SELECT id FROM (VALUES (1, true), (2, false)) AS t (id, ativo) WHERE';
 
   await expect(valuesOf(`${idsWhere} ativo = 1`)).rejects.toThrow('boolean = integer');
@@ -151,7 +151,7 @@ it('says that LIKE has no character classes, with an equivalent that works on bo
   expect(await idsWhere(`login ${equivalent}`)).toEqual([2, 3, 4]);
 });
 
-it('lists a hand-written view that the stand-in cannot evaluate as not proven', async () => {
+it('certifies a hand-written view that the stand-in cannot evaluate only once that is accepted', async () => {
   const { migrate, plan } = fixture;
   expect(certificate.leftBehind).toEqual([{ kind: 'view', name: 'dbo.vLista' }]);
   expect(certificate.notProven.join()).not.toContain('vLista');
@@ -162,10 +162,16 @@ it('lists a hand-written view that the stand-in cannot evaluate as not proven', 
     "CREATE VIEW p.vlista AS SELECT string_agg(nome, ',') AS nomes FROM p.pessoa",
   );
   await migrate('run', plan);
+  await expect(migrate('validate', plan)).rejects.toThrow('view:dbo.vLista: Its rows were not compared');
+  await fixture.review(({ accepted }) =>
+    accepted.push({ finding: 'view:*', by: 'Clara', reason: 'read by hand' }),
+  );
 
   expect((await migrate<{ certificate: Certificate }>('validate', plan)).certificate).toMatchObject({
     leftBehind: [],
-    notProven: expect.arrayContaining([expect.stringMatching(/written by hand.*dbo\.vLista/)]),
+    accepted: expect.arrayContaining([
+      expect.objectContaining({ finding: 'view:dbo.vLista', acceptedBy: 'Clara' }),
+    ]),
   });
 });
 

@@ -124,22 +124,31 @@ const withAddresses = (command: Command): Command =>
     .option(...targetOption)
     .option(...jsonOption);
 
+const discardOption = [
+  '--discard <table>',
+  'give up what others wrote in this table or view, which the command would otherwise refuse to lose; repeatable',
+  collect,
+] as const;
+
+/** Adds the options of the commands that copy rows. */
+const withCopying = (command: Command): Command =>
+  withAddresses(command)
+    .option(...discardOption)
+    .option('--accept-source', 'copy from this source although the target was copied from another address');
+
 const addCopying = (migrate: Command, context: CliContext): void => {
-  withAddresses(effect(migrate.command('run'), 'writes', { createsDatabase: true }))
+  withCopying(effect(migrate.command('run'), 'writes', { createsDatabase: true }))
     .description('copy missing and changed rows to the target; resumes after an interruption')
     .action(async (plan: string, options) =>
       (await import('./commands/run.ts')).runCommand(context, plan, options),
     );
-  withAddresses(effect(migrate.command('adopt'), 'writes', { createsDatabase: true }))
+  withCopying(effect(migrate.command('adopt'), 'writes', { createsDatabase: true }))
     .description('start from rows that another tool copied: those in the target, or AWS DMS files')
     .option(
       '--dms <url>',
       'location of the CSV or Parquet files of DMS: s3://bucket/prefix or file:///folder',
     )
-    .option(
-      '--dms-null <marker>',
-      'the CsvNullValue of DMS (default: NULL, which must be passed if it could be a string)',
-    )
+    .option('--dms-null <marker>', 'the CsvNullValue of DMS (default: NULL)')
     .action(async (plan: string, options) =>
       (await import('./commands/adopt.ts')).adoptCommand(context, plan, options),
     );
@@ -168,14 +177,13 @@ const addCopying = (migrate: Command, context: CliContext): void => {
 
 const addSwitching = (migrate: Command, context: CliContext): void => {
   const commands = () => import('./commands/switch.ts');
-  withAddresses(effect(migrate.command('cutover'), 'writes'))
+  withCopying(effect(migrate.command('cutover'), 'writes'))
     .description(
       'freeze the source, copy and verify its last changes, and switch; thaws the source on failure',
     )
     .requiredOption('--freeze <command>', 'shell command that stops all writes to the source')
     .requiredOption('--thaw <command>', 'shell command that allows writes again; may run without a freeze')
     .option('--switch <command>', 'shell command that points the applications at the target; may run twice')
-    .option('--complete', 'refuse to leave a table behind that nobody excluded')
     .option('--rehearse', 'thaw the source after the proof, and do not run --switch')
     .option('--accept-target-changes', 'repeat a failed --switch although the target was written since')
     .option('--max-freeze <seconds>', 'max time to copy and verify the last changes', '600')
@@ -185,7 +193,7 @@ const addSwitching = (migrate: Command, context: CliContext): void => {
   withAddresses(effect(migrate.command('rollback'), 'writes'))
     .description('before the cutover: remove the copy; after it: print the changes of the target as T-SQL')
     .option('--thaw <command>', 'shell command that thaws a source that an interrupted cutover left frozen')
-    .option('--out <file>', 'write the T-SQL to this file, and changed transformed tables beside it')
+    .option('--out <file>', 'write the T-SQL to this file, and the changes of transformed tables beside it')
     .addOption(
       new Option(
         '--returned',
@@ -193,10 +201,15 @@ const addSwitching = (migrate: Command, context: CliContext): void => {
       ).conflicts(['out', 'thaw']),
     )
     .addOption(
-      new Option('--drop-transformed', 'before the cutover: also remove what transform/ created').conflicts([
-        'out',
-        'returned',
-      ]),
+      new Option(
+        '--drop-transformed',
+        'before the cutover: also remove what transform/ created, and empty what it filled',
+      ).conflicts(['out', 'returned']),
+    )
+    .addOption(
+      new Option(discardOption[0], `before the cutover: ${discardOption[1]}`)
+        .argParser(collect)
+        .conflicts(['out', 'returned']),
     )
     .option('--discard-changes', 'with --returned: give up the changes that the source lacks')
     .option('--discard-transformed', 'with --returned: give up only the changes of transformed tables')

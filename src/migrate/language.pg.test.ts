@@ -49,7 +49,7 @@ describe.each(targetVersions)(
         await lastro('rollback', plan, '--returned');
       }));
 
-    it('is read in us_english by an earlier plan, with a warning, and again after --source-language', () =>
+    it('is not read by a plan that records no language, until --source-language names one', () =>
       withProject(script, async ({ draft, review, update, run, validate, sql }) => {
         await draft('--source-language', 'English', '--views-as-tables', 'vFevereiro');
         expect((await run()).stderr).not.toContain('Warning');
@@ -57,12 +57,13 @@ describe.each(targetVersions)(
         await review(({ source }) => {
           source.language = undefined;
         });
-        expect((await run()).stderr).toContain(
-          "the login's language is Português (Brasil), and these depend on it: dbo.Boleto.Lido",
-        );
+        for (const command of [run, validate, update]) {
+          await expect(command()).rejects.toThrow(
+            "The login's is Português (Brasil), and these depend on it: dbo.Boleto.Lido",
+          );
+        }
         expect(await sql(firstRow)).toEqual(['2026-01-02', 'January']);
         expect(await sql(counts)).toEqual([3, 2]);
-        expect((await validate()).notProven?.join()).toContain('reads the source in us_english');
 
         await expect(update('--source-language', 'Klingon')).rejects.toThrow('has no language Klingon');
         await update('--source-language', 'brazilian');

@@ -54,7 +54,7 @@ describe.each(targetVersions)('an old database, into PostgreSQL %i', (version) =
     }));
 
   it('gets a searchable CPF, comments, and views that run once their gaps are filled', () =>
-    withProject(script, async ({ draft, run, validate, sql, read, write, lastro, plan }) => {
+    withProject(script, async ({ draft, review, run, validate, sql, read, write, lastro, plan }) => {
       await draft();
       await write(
         'transform/10-cpf.sql',
@@ -81,9 +81,12 @@ describe.each(targetVersions)('an old database, into PostgreSQL %i', (version) =
         await sql('SELECT par, credito FROM p.vproposta; SELECT seguro FROM p.vseguro WHERE id = 1'),
       ).toEqual([0, '78990.90', 66.75]);
 
-      const { computed, notProven, leftBehind } = await validate();
+      await review(({ accepted }) =>
+        accepted.push({ finding: 'view:dbo.vProposta', by: 'Clara', reason: 'read by hand' }),
+      );
+      const { computed, accepted, leftBehind } = await validate();
       expect(computed.map(({ source }) => source)).toContain('dbo.vSeguro');
-      expect(notProven?.join()).not.toContain('vSeguro');
+      expect(JSON.stringify(accepted)).not.toContain('vSeguro');
       expect(leftBehind).toEqual([{ kind: 'view', name: 'dbo.vPares' }]);
 
       await lastro('model', plan);

@@ -1,5 +1,5 @@
 import { plainCount } from '../shared/wording/counted.ts';
-import type { Plan } from './plan/plan-file.ts';
+import { acceptanceOf, type Plan } from './plan/plan-file.ts';
 import type { LossesByColumn } from './state/journal.ts';
 import { targetType } from './tsql/types.ts';
 
@@ -14,14 +14,6 @@ type CountedLoss = {
 
 const isConverted = ({ read, type }: Plan['tables'][number]['columns'][number]): boolean =>
   read !== undefined && targetType(type) === undefined;
-
-/** The entry that accepts a loss: its own, or else the one for its whole kind, such as `cut:*`. */
-export const acceptanceOf = (
-  accepted: Plan['accepted'],
-  finding: string,
-): Plan['accepted'][number] | undefined =>
-  accepted.find((each) => each.finding === finding) ??
-  accepted.find((each) => each.finding === finding.replace(/:.*/s, ':*'));
 
 /** Lists every data loss in a plan's tables, with the name of the person who accepted it. */
 export const countLosses = (

@@ -1,7 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { openMigrationFixture } from '../../test/services/builders/sqlserver.ts';
+import { acceptCase, openMigrationFixture } from '../../test/services/builders/sqlserver.ts';
 import type { Certificate } from './state/certificate.ts';
 import { readMigration } from './view.ts';
 
@@ -38,6 +38,7 @@ INSERT INTO dbo.Grupo (Codigo, Prazo, Taxa) VALUES ('G1', 60, 17), ('G2', 80, 15
 INSERT INTO dbo.Cota (Grupo, Credito) VALUES ('G1', 30000), ('G2', 999.99), ('G1', 500);
 `);
   await fixture.migrate('plan', '--into', fixture.plan, '--name', 'vendas');
+  await fixture.review(acceptCase);
   await fixture.migrate('run', fixture.plan);
 });
 

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { checkRandomNights } from '../../test/crash/migration-nights.ts';
 import { checkRandomSchema, checkRandomSequence } from '../../test/crash/migration-properties.ts';
 import { checkRandomUpdates } from '../../test/crash/migration-updates.ts';
 import { measureFreeze } from '../../test/services/builders/cutover.ts';
@@ -44,4 +45,11 @@ it('a cutover reads as many rows during the freeze from a table of 10,000 rows a
 it.each(seeds.slice(0, 20))(
   "after changes to the source, updates of the plan, edited files, rollbacks and killed runs, the target equals a fresh migration's (seed %i)",
   checkRandomUpdates,
+);
+
+it.each(seeds)(
+  'over several nights, whatever is certified equals a fresh target, and nothing of others is lost without --discard (seed %i)',
+  async (seed) => {
+    expect((await checkRandomNights(seed)).certified).toBeGreaterThanOrEqual(4);
+  },
 );

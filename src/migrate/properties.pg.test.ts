@@ -1,6 +1,7 @@
 // @module-tag slow
 
 import { expect, it } from 'vitest';
+import { checkRandomNights } from '../../test/crash/migration-nights.ts';
 import { checkRandomSchema, checkRandomSequence } from '../../test/crash/migration-properties.ts';
 import { checkRandomUpdates } from '../../test/crash/migration-updates.ts';
 
@@ -21,4 +22,11 @@ it.each([1])(
 it.each([1])(
   "after changes to the source, updates of the plan, edited files, rollbacks and killed runs, the target equals a fresh migration's (seed %i)",
   checkRandomUpdates,
+);
+
+it.each([1])(
+  'over several nights, whatever is certified equals a fresh target, and nothing of others is lost without --discard (seed %i)',
+  async (seed) => {
+    expect((await checkRandomNights(seed)).certified).toBeGreaterThanOrEqual(4);
+  },
 );

@@ -2,7 +2,12 @@ import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import { consorcioScript } from '../../sandbox/consorcio/script.ts';
-import { type MigrationFixture, openMigrationFrom } from '../../test/services/builders/sqlserver.ts';
+import {
+  acceptCase,
+  type MigrationFixture,
+  openMigrationFrom,
+  standInZone,
+} from '../../test/services/builders/sqlserver.ts';
 import type { Finding } from './plan/finding.ts';
 import type { Plan } from './plan/plan-file.ts';
 import { openSqlServer } from './sqlserver/connection.ts';
@@ -81,15 +86,18 @@ describe.skipIf(!address)(
       change: (plan: Plan) => void = () => {},
     ): Promise<Certificate> => {
       const { findings } = await opened.migrate<{ findings: Finding[] }>('assess');
-      await opened.migrate('plan', '--into', opened.plan, '--name', 'base');
+      await opened.migrate('plan', '--into', opened.plan, '--name', 'base', ...standInZone);
       let hasViews = true;
       await review(opened, (plan) => {
         for (const { id, kind } of findings)
           if (kind === 'loses') plan.accepted.push({ finding: id, by: 'the test', reason: 'it is known' });
+        acceptCase(plan);
+        plan.accepted.push({ finding: 'view:*', by: 'the test', reason: 'it is known' });
         change(plan);
         hasViews = plan.views.length > 0;
       });
       if (!hasViews) await rm(join(opened.plan, 'views'), { recursive: true, force: true });
+      await opened.migrate('plan', '--update', opened.plan);
       await opened.migrate('run', opened.plan);
       return (await opened.migrate<{ certificate: Certificate }>('validate', opened.plan)).certificate;
     };

@@ -66,7 +66,7 @@ export const readTargetModel = async (
     ...(await relationsNamed(target, relationsOf(plan))),
   ];
   const outcome = await readOutcome(target, migration);
-  const written = outcome?.otherTables ?? [];
+  const written = outcome ? outcome.built.filled : [];
   const names = [...objects.map(({ identity }) => identity), ...written.map(({ name }) => name)];
   const sources = Object.fromEntries(
     [...plan.tables, ...plan.views].map((each) => [each.target, each.source]),
@@ -75,7 +75,7 @@ export const readTargetModel = async (
   const { rows } = await target.query<TargetRelation>(relationsSql, [names, JSON.stringify(sources)]);
   return rows.map((row) => ({
     ...row,
-    filledBy: outcome?.build?.writers?.[row.name] ?? [],
+    filledBy: outcome?.built.writers[row.name] ?? [],
     comment: withoutMarker(row.comment ?? '') || null,
   }));
 };
@@ -103,19 +103,19 @@ const relationText = ({ name, comment, columns, definitions }: TargetRelation, o
     .filter(Boolean)
     .join('\n\n');
 
-/** Renders a diagram of the tables, and the columns of each table and view. */
-export const targetModelDocument = (
-  { name }: Plan,
-  relations: readonly TargetRelation[],
-): string => `# \`${name}\` in PostgreSQL
+/** Renders a diagram of the new tables alone, one of all tables, and the columns of each table and view. */
+export const targetModelDocument = ({ name }: Plan, relations: readonly TargetRelation[]): string => {
+  const tables = relations.filter(({ kind }) => kind === 'table');
+  const newTables = tables.filter(({ source }) => source === null);
 
-Written by \`lastro migrate model\` from the target's catalog.
-
-## Logical model
-
-${diagram(relations.filter(({ kind }) => kind === 'table'))}
-
-## Physical model
-
-${relations.map((each) => relationText(each, originText(each))).join('\n\n')}
-`;
+  const sections = [
+    `# \`${name}\` in PostgreSQL`,
+    "Written by `lastro migrate model` from the target's catalog.",
+    ...(newTables.length > 0 ? ['## New model', diagram(newTables)] : []),
+    '## Logical model',
+    diagram(tables),
+    '## Physical model',
+    ...relations.map((each) => relationText(each, originText(each))),
+  ];
+  return `${sections.join('\n\n')}\n`;
+};

@@ -1,7 +1,7 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { openMigrationFixture } from '../../test/services/builders/sqlserver.ts';
+import { acceptCase, openMigrationFixture } from '../../test/services/builders/sqlserver.ts';
 import { assess } from './assess/assess.ts';
 import type { Finding } from './plan/finding.ts';
 import type { Plan } from './plan/plan-file.ts';
@@ -157,6 +157,7 @@ INSERT INTO dbo.Numerada (Codigo) VALUES (7), (8);
   ({ findings } = await assess(sides, await readModel(source), { name: 'casos' }));
   source.close();
   await fixture.migrate('plan', '--into', fixture.plan, '--name', 'casos');
+  await fixture.review(acceptCase);
   await accept('cut:dbo.Caso.Em7', 'unstorable:dbo.Caso.Nulo');
   await fixture.migrate('run', fixture.plan);
   certificate = (await fixture.migrate<{ certificate: Certificate }>('validate', fixture.plan)).certificate;

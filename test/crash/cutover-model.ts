@@ -16,6 +16,7 @@ import { confirmReturn, rollBack } from '../../src/migrate/switch/rollback.ts';
 import { parseConfig } from '../../src/platform/config.ts';
 import { ExpectedError } from '../../src/platform/errors.ts';
 import { installationKeys } from '../../src/platform/security/installation-secrets.ts';
+import { acceptCase } from '../services/builders/sqlserver.ts';
 import { openMemoryStore } from '../services/servers/memory-store.ts';
 import { testDatabase } from '../services/servers/postgres.ts';
 import { doomedAt, expireLeases, type Random, random } from './dying.ts';
@@ -46,6 +47,7 @@ const openWorld = async () => {
   const { plan, files } = designMigration(await withSqlServer(server.url, undefined, readModel), {
     name: 'p',
   });
+  acceptCase(plan);
   const ddl = Object.entries(files).map(([path, sql]) => ({ path, sql }));
   const request: MigrateRequest = {
     plan,

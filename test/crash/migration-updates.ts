@@ -8,6 +8,7 @@ import { readPlanFiles } from '../../src/migrate/plan/plan-folder.ts';
 import { parseConfig } from '../../src/platform/config.ts';
 import { openConfiguredStore } from '../../src/platform/store/configured-store.ts';
 import {
+  acceptCase,
   type MigrationFixture,
   openMigrationFrom,
   type StandInFixture,
@@ -86,8 +87,9 @@ const decisions = [
   edit('dbo.Cota', 'Paga', { targetType: 'smallint' }),
 ];
 
-const draft = async ({ migrate, plan }: MigrationFixture): Promise<void> => {
+const draft = async ({ migrate, plan, review }: MigrationFixture): Promise<void> => {
   await migrate('plan', '--into', plan, '--name', 'p');
+  await review(acceptCase);
   await mkdir(join(plan, 'transform'));
   await writeFile(
     join(plan, 'transform/10-venda.sql'),
@@ -96,21 +98,21 @@ const draft = async ({ migrate, plan }: MigrationFixture): Promise<void> => {
   );
 };
 
-/** The definitions and rows of the migration's schema, read without the product. */
-const contentsOf = async (pool: Pool): Promise<string[]> => {
+/** The definitions and rows of a schema, read without the product. */
+export const contentsOf = async (pool: Pool, schema = 'p'): Promise<string[]> => {
   const linesOf = async (text: string): Promise<string[]> =>
     (await pool.query({ text, rowMode: 'array' })).rows.map((row) => row.join(' '));
   const relations = await linesOf(
-    "SELECT table_name FROM information_schema.tables WHERE table_schema = 'p'",
+    `SELECT table_name FROM information_schema.tables WHERE table_schema = '${schema}'`,
   );
 
   const queries = [
-    `SELECT table_name, ordinal_position, column_name, data_type, character_maximum_length, numeric_scale, collation_name,
-       is_nullable, column_default, generation_expression FROM information_schema.columns WHERE table_schema = 'p'`,
-    "SELECT conrelid::regclass, conname, pg_get_constraintdef(oid) FROM pg_constraint WHERE connamespace = to_regnamespace('p')",
-    "SELECT indexdef FROM pg_indexes WHERE schemaname = 'p'",
-    "SELECT viewname, definition FROM pg_views WHERE schemaname = 'p'",
-    ...relations.map((name) => `SELECT '${name}', t::text FROM p.${name} t`),
+    `SELECT table_name, rank() OVER (PARTITION BY table_name ORDER BY ordinal_position), column_name, data_type, character_maximum_length, numeric_scale, collation_name,
+       is_nullable, column_default, generation_expression FROM information_schema.columns WHERE table_schema = '${schema}'`,
+    `SELECT conrelid::regclass, conname, pg_get_constraintdef(oid) FROM pg_constraint WHERE connamespace = to_regnamespace('${schema}')`,
+    `SELECT indexdef FROM pg_indexes WHERE schemaname = '${schema}'`,
+    `SELECT viewname, definition FROM pg_views WHERE schemaname = '${schema}'`,
+    ...relations.map((name) => `SELECT '${name}', t::text FROM ${schema}.${name} t`),
   ];
   return (await Array.fromAsync(queries, linesOf)).flat().sort();
 };
@@ -152,7 +154,10 @@ const editFiles = async (plan: string, chance: Random, share: number): Promise<v
 };
 
 /** Runs the plan in small ranges, and kills the run at a random point, unless it ends before. */
-const runOrDie = async ({ target, server, env, plan }: StandInFixture, chance: Random): Promise<void> => {
+export const runOrDie = async (
+  { target, server, env, plan }: StandInFixture,
+  chance: Random,
+): Promise<void> => {
   const { store, close } = await openConfiguredStore(parseConfig(env));
   const { pool } = target;
   const deps = {

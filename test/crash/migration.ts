@@ -5,6 +5,7 @@ import { runMigration } from '../../src/migrate/copy/run.ts';
 import { designMigration } from '../../src/migrate/plan/design.ts';
 import { readModel } from '../../src/migrate/sqlserver/catalogue.ts';
 import { openSqlServer } from '../../src/migrate/sqlserver/connection.ts';
+import { acceptCase } from '../services/builders/sqlserver.ts';
 import { openMemoryStore } from '../services/servers/memory-store.ts';
 import { type TestDatabase, testDatabase } from '../services/servers/postgres.ts';
 import { doomedAt, expireLeases, type Random } from './dying.ts';
@@ -49,6 +50,7 @@ export const openCrashFixture = async ({
   const model = await readModel(session);
   session.close();
   const { plan, files } = designMigration(model, { name: 'vendas' });
+  acceptCase(plan);
   const ddl = Object.entries(files).map(([path, sql]) => ({ path, sql }));
   return {
     rows,

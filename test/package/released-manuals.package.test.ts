@@ -35,6 +35,13 @@ const replaced: Record<string, [before: string, after: string][]> = {
       'consolidate  exemplo.eventos  b.json#0  truncated (at byte 9)',
     ],
   ],
+  // Only the certificate, and `verify`, state the limits that every migration has.
+  'docs/data/migrate.md': [
+    [
+      'Not proven:\n  The source was not frozen: each table was equal when it was read, and may have changed since.\n',
+      '',
+    ],
+  ],
   // An erasure keeps the archived orders of an area without a period, so the option is gone.
   'docs/desk/data-subjects.md': [[' --block --require-retention', ' --block']],
   // Its company names neither guarantees nor real estate, so those acts wait for a review, and are listed apart.

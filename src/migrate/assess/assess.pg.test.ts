@@ -149,8 +149,10 @@ describe('a database with ordinary features', () => {
     expect(certificate.notProven).toEqual([
       expect.stringContaining('not frozen'),
       expect.stringContaining('future rows'),
-      'The rows of these views were not compared: dbo.vHoje.',
     ]);
+    expect(certificate.accepted).toContainEqual(
+      expect.objectContaining({ finding: 'view:dbo.vHoje', words: 'Its rows were not compared.' }),
+    );
   });
 
   it('a migration keeps column defaults and computed columns', async () => {
@@ -215,6 +217,7 @@ describe('a database with ordinary features', () => {
           1,
         ),
     );
+    await fixture.migrate('plan', '--update', fixture.plan);
     await fixture.migrate('run', fixture.plan);
     const { certificate: again } = await fixture.migrate<{ certificate: Certificate }>(
       'validate',
@@ -237,7 +240,6 @@ describe('a database with ordinary features', () => {
   });
 
   it('leaves nothing in the target after a rollback', async () => {
-    await rows('DROP TABLE p.agencia');
     await fixture.migrate('rollback', fixture.plan);
     expect(await rows("SELECT FROM pg_namespace WHERE nspname = 'p'")).toEqual([]);
   });

@@ -5,6 +5,7 @@ import { type DesignOptions, designMigration } from '../plan/design.ts';
 import { differs, type Finding, type Item } from '../plan/finding.ts';
 import { findingsOf } from '../plan/findings.ts';
 import type { SourceModel } from '../plan/model.ts';
+import type { Plan } from '../plan/plan-file.ts';
 import { codePointOrder, sortOrderAdvice, sortsByCodePoint, usesDatabaseOrder } from '../plan/sort-order.ts';
 import type { SqlServer } from '../sqlserver/connection.ts';
 import { type Language, usEnglish } from '../tsql/language.ts';
@@ -37,7 +38,14 @@ export type Assessment = {
   } | null;
   /** The largest value of a large-object type, for the LOB limit of AWS DMS. */
   readonly maxLobKb: number;
+  /** Number of `bit` columns that become booleans. */
+  readonly bitColumns: number;
 };
+
+export const countBitColumns = ({ tables, views }: Plan): number =>
+  [...tables, ...views]
+    .flatMap(({ columns }) => columns)
+    .filter(({ type, targetType }) => type === 'bit' && targetType === 'boolean').length;
 
 /** Finds the obstacles between a source and PostgreSQL. Neither database is changed. `progress` receives row counts. */
 export const assess = async (
@@ -82,5 +90,6 @@ export const assess = async (
       ? { statements: rehearsal.statements, expressions: rehearsal.expressions, views: rehearsal.views }
       : null,
     maxLobKb: Math.ceil(lobBytes / 1_024),
+    bitColumns: countBitColumns(design.plan),
   };
 };

@@ -2,13 +2,13 @@ import { randomBytes } from 'node:crypto';
 import pg, { type Pool } from 'pg';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { counterStatements, readCounters } from '../copy/counters.ts';
-import { printSettings } from '../copy/target-text.ts';
 import { type Design, designMigration, foundationSql } from '../plan/design.ts';
 import { differs, type Finding, refused } from '../plan/finding.ts';
 import type { SourceModel } from '../plan/model.ts';
 import { ddlFiles } from '../plan/plan-folder.ts';
 import type { SqlServer } from '../sqlserver/connection.ts';
 import { hasSchema, nameTakenAdvice, nameTakenText, otherOwner } from '../state/name-owner.ts';
+import { printSettings, setLocally } from '../state/settings.ts';
 import { evaluateBoth } from './evaluate.ts';
 import { evaluateView } from './evaluate-view.ts';
 
@@ -130,7 +130,7 @@ export const rehearse = async (
   try {
     // The idle timeout is turned off, because this transaction waits while SQL Server evaluates expressions
     // and views.
-    await client.query(`BEGIN; ${printSettings}; SET idle_in_transaction_session_timeout = 0`);
+    await client.query(`BEGIN; ${setLocally(printSettings)}; SET idle_in_transaction_session_timeout = 0`);
     const rehearsal = await rehearseIn(client, server, model, design);
     await client.query('ROLLBACK');
     return rehearsal;

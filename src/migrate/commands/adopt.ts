@@ -17,7 +17,7 @@ export const adoptCommand = async (
   const { dms, dmsNull: nullMarker, json } = options;
   if (dms !== undefined && !/^(s3|file):\/\//.test(dms))
     throw new ExpectedError(`--dms: expected s3://bucket/prefix or file:///folder, found ${dms}`);
-  const request = await requestOf(context, folder);
+  const request = await requestOf(context, folder, options);
   await withOpened(openMigration(context, options), async (deps) => {
     const adopt = async (files?: DmsFiles): Promise<void> => {
       const { withoutLoad, ...adopted } = await adoptRows(deps, request, files);
@@ -26,7 +26,7 @@ export const adoptCommand = async (
           context.stderr,
           `No full load was found for ${withoutLoad.join(', ')}. These tables were not emptied, and the next run copies what they lack.\n`,
         );
-      const text = `Adopted ${plainCount(adopted.rows, 'row')} of ${plainCount(adopted.tables, 'table')}. Next: lastro migrate run ${folder}, which compares them with the source`;
+      const text = `Adopted ${plainCount(adopted.rows, 'row')} of ${plainCount(adopted.tables, 'table')}. Next: lastro migrate validate ${folder} shows the rows that differ from the source, and lastro migrate run ${folder} replaces them`;
       await writeOutput(context, json, adopted, text);
     };
     if (dms === undefined) return adopt();

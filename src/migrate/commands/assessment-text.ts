@@ -8,6 +8,7 @@ const headings = {
   refused: 'Refused: resolve these before migrating',
   manual: 'Manual work: the target lacks these until you write them',
   loses: 'Loses: values change; accept these losses in the plan',
+  case: 'Case: text stops ignoring case; resolve these, or accept them in the plan',
   differs: 'Differs: values are kept, but the target behaves differently',
 };
 
@@ -33,8 +34,12 @@ export const collationAdvice = (findings: readonly Finding[], targetVersion?: nu
 export const nullOrderAdvice =
   "NULL sorts last in PostgreSQL: in the application's ORDER BY, write NULLS FIRST, or DESC NULLS LAST.";
 
-export const bitAdvice =
-  "A bit column becomes boolean: in the application's queries, ativo = 1 fails. Write ativo = '1', which both databases accept.";
+export const bitAdvice = (bitColumns: number): string[] =>
+  bitColumns > 0
+    ? [
+        "A bit column becomes boolean: in the application's queries, ativo = 1 fails. Write ativo = '1', which both databases accept.",
+      ]
+    : [];
 
 const patternAdvice = `Check the application's queries: PostgreSQL's LIKE has no character classes, so LIKE '[AB]%' looks for the brackets themselves.
   → Write nome COLLATE "und-x-icu" ~* '^[AB]', or ~ to respect case. Translated views and checks need no change`;
@@ -77,9 +82,11 @@ export const assessmentText = (assessment: Assessment, { all = false }: { all?: 
   const { database, server, tables, views, rows, findings, inventory, rehearsal, maxLobKb } = assessment;
 
   const manual = new Set(inventory.filter(({ status }) => status === 'manual').map(({ name }) => name));
-  const sections = Map.groupBy(findings, (each): string =>
-    each.kind === 'differs' && manual.has(objectOf(each)) ? 'manual' : each.kind,
-  );
+  const sections = Map.groupBy(findings, (each): string => {
+    if (each.kind !== 'differs') return each.kind;
+    if (manual.has(objectOf(each))) return 'manual';
+    return topicOf(each) === 'case' ? 'case' : 'differs';
+  });
   const groups = Object.entries(headings).flatMap(([section, heading]) => {
     const own = sections.get(section);
     if (!own) return [];
@@ -100,6 +107,6 @@ export const assessmentText = (assessment: Assessment, { all = false }: { all?: 
     ...groups,
     patternAdvice,
     nullOrderAdvice,
-    bitAdvice,
+    ...bitAdvice(assessment.bitColumns),
   ].join('\n\n');
 };

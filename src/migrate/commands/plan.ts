@@ -5,7 +5,7 @@ import { ExpectedError } from '../../platform/errors.ts';
 import { writeOutputFile } from '../../platform/io/output-file.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
-import { assess } from '../assess/assess.ts';
+import { assess, countBitColumns } from '../assess/assess.ts';
 import { findDigitKeys } from '../assess/digit-keys.ts';
 import { type Design, type DesignOptions, designMigration, includedViewNotices } from '../plan/design.ts';
 import { findingsOf } from '../plan/findings.ts';
@@ -163,11 +163,11 @@ export const planCommand = (
       ...collationAdvice(findingsOf(design, model)),
       ...(hasOtherOrder ? [`${codePointOrder}. ${sortOrderAdvice()}.`] : []),
       nullOrderAdvice,
-      bitAdvice,
+      ...bitAdvice(countBitColumns(plan)),
     ];
     const text = `Wrote ${plainCount(Object.keys(files).length, 'file')} to ${into}: ${plainCount(plan.tables.length, 'table')}, ${plainCount(plan.views.length, 'view')}. Objects not moved: ${unmoved} (see model.md).${code}
 ${advice.join('\n')}
-Review the files and accept any losses in ${planFile}, then run: lastro migrate run ${into}`;
+Review the files and accept any losses and findings in ${planFile}, then run: lastro migrate run ${into}`;
     for (const notice of [...(model.caveats ?? []), ...includedViewNotices(design, model)]) {
       context.stderr.write(`Warning: ${notice}\n`);
     }

@@ -18,7 +18,10 @@ export const openRowProgress = (stream: CliContext['stderr']) => {
   const show = ({ done, total }: Pick<Progress, 'done' | 'total'>): void =>
     line.show(() => {
       const rate = done / ((performance.now() - began) / 1_000);
-      const left = total === undefined ? '' : `, about ${clockText((total - done) / rate)} left`;
+      const left =
+        total === undefined || done === 0 || done === total
+          ? ''
+          : `, about ${clockText((total - done) / rate)} left`;
       return `${done}${total === undefined ? '' : ` of ${total}`} ${nounFor(total ?? done, 'row')}, ${Math.round(rate)} rows/s${left}`;
     });
   return {

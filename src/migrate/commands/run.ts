@@ -8,15 +8,22 @@ import { readPlanFiles } from '../plan/plan-folder.ts';
 import { type AddressOptions, openMigration } from './open.ts';
 import { openRowProgress } from './progress.ts';
 
-export type RunOptions = AddressOptions & { json?: boolean };
+export type RunOptions = AddressOptions &
+  Pick<MigrateRequest, 'discard' | 'acceptSource'> & { json?: boolean };
 
 /** Reads the plan in a folder and builds the request for a restartable run. */
-export const requestOf = async (context: CliContext, folder: string): Promise<MigrateRequest> => {
+export const requestOf = async (
+  context: CliContext,
+  folder: string,
+  { discard, acceptSource }: RunOptions,
+): Promise<MigrateRequest> => {
   const plan = await readPlan(folder, (notice) => context.stderr.write(`Warning: ${notice}\n`));
   return {
     plan,
     files: await readPlanFiles(folder),
     signal: context.signal,
+    discard,
+    acceptSource,
     input: { name: plan.name, plan: resolve(folder) },
   };
 };
@@ -49,7 +56,7 @@ const changesText = (changed: readonly ChangedTable[]): string => {
 
 /** `lastro migrate run` */
 export const runCommand = async (context: CliContext, folder: string, options: RunOptions): Promise<void> => {
-  const request = await requestOf(context, folder);
+  const request = await requestOf(context, folder, options);
   await withOpened(openMigration(context, options), async (deps) => {
     const progress = openRowProgress(context.stderr);
     const copied = await showConflict(context, options, () =>

@@ -3,7 +3,7 @@ import { ExpectedError } from '../../platform/errors.ts';
 import { writeOutputFile } from '../../platform/io/output-file.ts';
 import { installationKeys } from '../../platform/security/installation-secrets.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
-import { forgetFailure } from '../copy/transform-failure.ts';
+import { forgetFailure } from '../copy/transform/failure.ts';
 import { scriptText } from '../switch/batches.ts';
 import { cutOver } from '../switch/cutover.ts';
 import { confirmReturn, rollBack } from '../switch/rollback.ts';
@@ -19,7 +19,6 @@ type CutoverOptions = RunOptions & {
   thaw: string;
   switch?: string;
   rehearse?: boolean;
-  complete?: boolean;
   acceptTargetChanges?: boolean;
   maxFreeze: string;
   fullProof?: boolean;
@@ -46,7 +45,7 @@ export const cutoverCommand = async (
       'Pass --switch with the command that points the applications at the target, or --rehearse',
     );
   const request = {
-    ...(await requestOf(context, folder)),
+    ...(await requestOf(context, folder, options)),
     ...options,
     switch: options.rehearse ? undefined : options.switch,
     maxFreezeMs: seconds * 1_000,
@@ -63,7 +62,13 @@ export const cutoverCommand = async (
       const migration = await readMigration(deps.pool, request.plan.name);
       const { from, to } = migration?.stages.find(({ stage }) => stage === 'freeze') ?? {};
       const downtime = from && to ? { from, to } : undefined;
-      return writeOutput(context, options.json, done, certificateText(done.certificate, downtime));
+      const { remarks, ...signed } = done;
+      return writeOutput(
+        context,
+        options.json,
+        signed,
+        certificateText(done.certificate, { remarks, downtime }),
+      );
     }
 
     const hook = done.isRepeated
@@ -97,7 +102,7 @@ export const rollbackCommand = async (
     throw new ExpectedError('--discard-transformed needs --returned');
   requireCommands({ thaw: options.thaw });
   const request = {
-    ...(await requestOf(context, folder)),
+    ...(await requestOf(context, folder, options)),
     thaw: options.thaw,
     dropTransformed: options.dropTransformed,
     scriptOnly: options.out !== undefined,
@@ -126,7 +131,7 @@ export const rollbackCommand = async (
     const script = scriptText(done.statements);
     if (options.out === undefined) return writeOutput(context, options.json, writeBack, script.trimEnd());
 
-    const saved = await saveTransformed(deps.target, request.plan.name, transformed, options.out);
+    const saved = await saveTransformed(deps, request.plan.name, transformed, options.out);
     // Without a byte order mark, sqlcmd reads the file in the code page of its machine.
     await writeOutputFile(options.out, `\ufeff${script}`);
     await writeOutput(
@@ -142,8 +147,8 @@ export const rollbackCommand = async (
         `${options.out} has the changes made in the target since the switch. Thaw the source, run it there with sqlcmd -b, confirm with rollback --returned, then switch the applications back.`,
         ...done.omitted.map((words) => `Not restored: ${words}`),
         ...saved.map(
-          ({ table, rows, file }) =>
-            `Saved ${plainCount(rows, 'row')} of ${table} in ${file}. Carry over what the source needs.`,
+          ({ table, rows, file, isWhole }) =>
+            `Saved ${isWhole ? 'all ' : ''}${plainCount(rows, isWhole ? 'row' : 'inserted, changed or deleted row')} of ${table} in ${file}. Carry over what the source needs.`,
         ),
       ].join('\n'),
     );

@@ -1,7 +1,7 @@
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { messageOf } from '../../shared/errors.ts';
-import { languageNotices } from '../copy/session.ts';
+import { requireLanguage } from '../copy/session.ts';
 import { unplannedText } from '../plan/drift.ts';
 import { entryNotices } from '../plan/entry-notices.ts';
 import { readPlan } from '../plan/plan-file.ts';
@@ -76,13 +76,14 @@ export const updateCommand = async (
   );
   const paths = [...(await generatedHashes(folder, earlier)).keys()];
   const updated = replan(earlier, { model, routines, given: { ...options, language }, paths });
+  await requireLanguage(sourceOf(context.config(), source), updated.plan, model);
+
   const objects = objectChanges(earlier, updated.plan);
   const files = await updateFolder(folder, earlier, updated);
 
   const { undecided } = updated.plan.generated;
   for (const caveat of model.caveats ?? []) context.stderr.write(`Warning: ${caveat}\n`);
-  const ofLanguage = await languageNotices(sourceOf(context.config(), source), updated.plan, model);
-  for (const notice of [...updated.notices, ...entryNotices(updated.plan, model), ...ofLanguage])
+  for (const notice of [...updated.notices, ...entryNotices(updated.plan, model)])
     context.stderr.write(`Warning: ${notice}\n`);
   if (undecided.length > 0) context.stderr.write(`Warning: ${unplannedText(undecided)}.\n`);
 

@@ -11,8 +11,6 @@ import {
 } from '../../platform/security/signing-keys.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { lossText } from '../losses.ts';
-import { readTargetVersion } from '../plan/collation-advice.ts';
-import { codePointOrder, hasCodePointColumns, sortOrderAdvice } from '../plan/sort-order.ts';
 import type { Difference } from '../proof/differences.ts';
 import type { Mismatches } from '../proof/evidence.ts';
 import { UnequalError, validateMigration } from '../proof/validate.ts';
@@ -76,12 +74,32 @@ const freezeText = (certified: Period, downtime: Period | undefined): string =>
     ? `The source was frozen for ${durationText(downtime)}. That includes your commands; the certificate covers ${durationText(certified)} between them.`
     : `The source was frozen for ${durationText(certified)}. The downtime was longer: this excludes the --freeze, --switch and --thaw commands.`;
 
-/** A certificate is signed before the `downtime` ends, so only its cutover can give that. */
+/** The most names in one line. */
+const maxNames = 5;
+
+const namesText = (names: readonly string[]): string =>
+  names.slice(0, maxNames).join(', ') +
+  (names.length > maxNames ? ` and ${names.length - maxNames} more` : '');
+
+/** One line for each kind of finding and person. */
+const acceptedLines = (accepted: NonNullable<Certificate['accepted']>): string[] =>
+  [
+    ...Map.groupBy(accepted, ({ finding, acceptedBy }) => `${finding.split(':')[0]} ${acceptedBy}`).values(),
+  ].map((group) => `${namesText(group.map(({ finding }) => finding))}, by ${group[0]?.acceptedBy}`);
+
+type Occasion = {
+  /** What to show of `notProven`. The command that signs leaves out what every certificate says. */
+  readonly remarks?: readonly string[];
+  /** A certificate is signed before the downtime ends, so only its cutover can give that. */
+  readonly downtime?: Period | undefined;
+};
+
 export const certificateText = (
   {
     certificateId,
     issuedAt,
-    source: { language },
+    source: { address, language },
+    accepted = [],
     tables,
     computed,
     losses,
@@ -90,29 +108,34 @@ export const certificateText = (
     notProven = [],
     transformation,
   }: Certificate,
-  downtime?: Period,
+  { remarks, downtime }: Occasion = {},
 ): string => {
   const rows = tables.reduce((sum, table) => sum + table.rows, 0);
   const columns = tables.reduce((sum, table) => sum + table.columns.length, 0);
   const views = computed.filter(({ source }) => !tables.some((table) => table.source === source)).length;
   const section = (title: string, lines: readonly string[]): string[] =>
     lines.length > 0 ? [title, ...lines.map((line) => `  ${line}`)] : [];
+  const excluded = leftBehind.filter(({ isExcluded }) => isExcluded).map(({ name }) => name);
+  const origin = `The source was ${address}${language ? `, read in ${languageText(language)}` : ''}.`;
+
   return [
     `${certificateId}, ${issuedAt}: ${plainCount(rows, 'row')} of ${plainCount(tables.length, 'table')} with ${plainCount(columns, 'column')}, and ${plainCount(views, 'view')}, are equal${losses.length > 0 ? ', except for' : ''}`,
     ...losses.map(lossText),
     ...(freeze ? [freezeText(freeze, downtime)] : []),
+    ...section('Accepted:', acceptedLines(accepted)),
+    ...(excluded.length > 0 ? [`Excluded by the plan: ${namesText(excluded)}`] : []),
     ...section(
       'Left behind:',
-      leftBehind.map(({ kind, name }) => `${kind} ${name}`),
+      leftBehind.filter(({ isExcluded }) => !isExcluded).map(({ kind, name }) => `${kind} ${name}`),
     ),
-    ...section('Not proven:', notProven),
+    ...section('Not proven:', remarks ?? notProven),
     ...section('Transformed:', transformation?.tables.map(tableText) ?? []),
     ...section(
       'Written by the transformation, but not created by it:',
       transformation?.otherTables.map(tableText) ?? [],
     ),
     ...section('Checks passed:', transformation?.checks.map(({ path }) => path) ?? []),
-    ...(language ? [`The source was read in ${languageText(language)}.`] : []),
+    ...(remarks ? [] : [origin]),
   ].join('\n');
 };
 
@@ -131,28 +154,22 @@ export const withMismatchReport = async <Result>(
   }
 };
 
-const queriesNote =
-  "Check the application's queries: case, the order of NULL, LIKE and bit columns can differ, as `lastro migrate assess` explains.";
-
 /** `lastro migrate validate` */
 export const validateCommand = async (
   context: CliContext,
   folder: string,
   options: RunOptions & { out?: string },
 ): Promise<void> => {
-  const request = await requestOf(context, folder);
+  const request = await requestOf(context, folder, options);
   await requireWritable(options.out);
   await withOpened(openMigration(context, options), async (deps) => {
     const keys = await installationKeys(deps.config, deps.pool);
-    const { certificate, jws } = await withMismatchReport(context, options, () =>
+    const { certificate, jws, remarks } = await withMismatchReport(context, options, () =>
       validateMigration({ ...deps, keys }, request),
     );
     if (options.out !== undefined) await writeOutputFile(options.out, `${jws}\n`);
 
-    const lines = [certificateText(certificate), queriesNote];
-    if (await hasCodePointColumns(deps.target, request.plan))
-      lines.push(`${codePointOrder}. ${sortOrderAdvice(await readTargetVersion(deps.target))}.`);
-    await writeOutput(context, options.json, { certificate, jws }, lines.join('\n'));
+    await writeOutput(context, options.json, { certificate, jws }, certificateText(certificate, { remarks }));
   });
 };
 

@@ -16,23 +16,25 @@ import {
   relationsOf,
 } from '../state/objects.ts';
 import { withRealTypes } from '../state/real-types.ts';
+import { recordWriter } from '../state/writers.ts';
 import { quoted, quotedPath } from '../tsql/names.ts';
+import { applyFile } from './apply-file.ts';
 import { stageRest } from './copy-table.ts';
 import { deleteRows } from './delete-rows.ts';
 import type { MigrateDeps, MigrateRequest } from './deps.ts';
 import { advance, type LeasedMigration, pairJournal, withMigrationLease } from './lease.ts';
-import { withPreparedTarget } from './prepare-target.ts';
+import { prepareTarget } from './prepare-target.ts';
 import {
   changeTarget,
   clearLoaded,
   dropConstraints,
   markLoaded,
   markUnstaged,
-  noteFile,
   type Target,
+  unfinished,
 } from './target.ts';
 import { targetText } from './target-text.ts';
-import { markTransformationDue } from './transform.ts';
+import { markTransformationDue } from './transform/transform.ts';
 
 /**
  * Writes the rows of a target table to the object store and the copy journal, as if they had been copied from
@@ -99,6 +101,8 @@ const loadFiles = async (
   { load, changes }: TableFiles,
 ): Promise<void> => {
   await changeTarget(target, async (tx) => {
+    await recordWriter(tx, target.migration);
+
     const path = quotedPath(table.target);
     if (load.length > 0) await deleteRows(tx, target.migration, table);
     for (const key of load)
@@ -151,11 +155,20 @@ export const adoptRows = async (
   const withoutLoad = [...found].flatMap(([source, { load }]) => (load.length === 0 ? source : []));
   return withMigrationLease(deps, request, files ? 'load' : 'adopt', async (held) => {
     if (files) {
-      await withPreparedTarget(deps, held, request, async () => {});
+      await prepareTarget(deps, held, request);
     }
     await takeOwnership(held.target, plan);
-    // The tool that filled the tables also created them, so the DDL files are only recorded as applied.
-    if (!files) for (const { path, sql } of request.files.before) await noteFile(held.target, path, sql);
+
+    // The next run deals with a file that has run, and was edited since.
+    const { before } = request.files;
+    const pending = await unfinished(
+      held.target,
+      before.map(({ path }) => path),
+    );
+    for (const file of before.filter(({ path }) => pending.includes(path))) {
+      await applyFile(held.target, plan, file);
+    }
+
     await advance(held, 'copy');
     await pairJournal(held);
     await markTransformationDue(held.target, request);

@@ -1,7 +1,6 @@
 import { ExpectedError } from '../../platform/errors.ts';
 import type { Store } from '../../platform/store/store.ts';
-import { acceptanceOf } from '../losses.ts';
-import type { Plan, PlanTable } from '../plan/plan-file.ts';
+import { acceptanceOf, type Plan, type PlanTable } from '../plan/plan-file.ts';
 import type { SqlServer } from '../sqlserver/connection.ts';
 import { newReadProgress } from '../sqlserver/result-set.ts';
 import type { Losses } from '../sqlserver/values.ts';

@@ -1,6 +1,7 @@
 import { ExpectedError } from '../../platform/errors.ts';
 import type { Tx } from '../../platform/postgres/pool.ts';
 import type { PlanTable } from '../plan/plan-file.ts';
+import { columnListSql } from '../state/parts.ts';
 import { quotedPath } from '../tsql/names.ts';
 
 /**
@@ -9,17 +10,13 @@ import { quotedPath } from '../tsql/names.ts';
  */
 type Reached = Readonly<Record<'name' | 'link' | 'own' | 'referenced', string>>;
 
-const columnsOf = (relation: string, numbers: string): string =>
-  `(SELECT string_agg(quote_ident(attname), ', ' ORDER BY array_position(${numbers}, attnum))
-    FROM pg_attribute WHERE attrelid = ${relation} AND attnum = ANY (${numbers}))`;
-
 /**
  * Finds the tables outside the migration that a DELETE can affect through foreign keys or inheritance.
  * Deferred NO ACTION foreign keys are skipped, because they are checked only after the rows are reloaded.
  */
 const reachedSql = `
   SELECT i.identity AS name, link, own, referenced FROM (
-    SELECT conrelid, 'foreign key ' || quote_ident(conname), ${columnsOf('conrelid', 'conkey')}, ${columnsOf('confrelid', 'confkey')}
+    SELECT conrelid, 'foreign key ' || quote_ident(conname), ${columnListSql('conrelid', 'conkey')}, ${columnListSql('confrelid', 'confkey')}
     FROM pg_constraint WHERE confrelid = $2::regclass AND conparentid = 0 AND NOT (condeferred AND confdeltype = 'a')
     UNION ALL SELECT inhrelid, 'inheritance', 'tableoid', 'tableoid' FROM pg_inherits JOIN pg_class c ON c.oid = inhrelid
     WHERE inhparent = $2::regclass AND NOT relispartition

@@ -31,4 +31,8 @@ export type MigrateRequest = {
   /** The plan's name and folder, from which the migration run can be restarted. */
   readonly input?: { readonly name: string; readonly plan: string } | undefined;
   readonly signal?: AbortSignal | undefined;
+  /** The tables and views in which this command may lose what others wrote. */
+  readonly discard?: readonly string[] | undefined;
+  /** Whether the source may have another address than the one that the target was copied from. */
+  readonly acceptSource?: boolean | undefined;
 };

@@ -14,8 +14,8 @@ import { changedFiles } from '../state/applied.ts';
 import { maxNameBytes, quoted } from '../tsql/names.ts';
 import type { MigrateRequest } from './deps.ts';
 
-// A file of ddl/ runs once, so nothing restores a constraint that someone drops afterwards, as people do while they test.
-// It may be gone on purpose, and rows may violate it by now, so it is reported with the statement that restores it.
+// A file of ddl/ runs once, but people drop constraints while they test, and another tool's tables may never have had them.
+// Each run therefore looks for what the files declare and the target lacks.
 
 /** A constraint, index, NOT NULL or default that a statement gives a table. */
 type Declared = {
@@ -76,6 +76,23 @@ const declaredIn = (sql: string): Declared[] =>
     if (table === undefined) {
       return [];
     }
+    const keyAt = span.tokens.findIndex((token, at) =>
+      /^primary key$/i.test(`${token} ${span.tokens[at + 1]}`),
+    );
+    if (part && keyAt > 0) {
+      // Another tool may have given the key another name.
+      const columns = itemsOf(span.tokens, keyAt + 2).map(({ tokens: [column = ''] }) =>
+        storedIdentifier(column),
+      );
+      if (columns.length > 0 && columns.every((column) => Buffer.byteLength(column) <= maxNameBytes)) {
+        return {
+          table,
+          name: storedIdentifier(part.name),
+          fact: `primary ${columns.sort().join(',')}`,
+          repair,
+        };
+      }
+    }
     if (part) {
       const name = storedIdentifier(part.name);
       return { table, name, fact: `named ${name}`, repair };
@@ -109,6 +126,8 @@ const presentParts = async (
        SELECT 'required ' || attname FROM pg_attribute WHERE attrelid = relation AND attnotnull
        UNION ALL SELECT 'default ' || attname FROM pg_attribute WHERE attrelid = relation AND atthasdef
        UNION ALL SELECT 'named ' || conname FROM pg_constraint WHERE conrelid = relation
+       UNION ALL SELECT 'primary ' || string_agg(attname, ',' ORDER BY attname) FROM pg_constraint
+         JOIN pg_attribute ON attrelid = conrelid AND attnum = ANY (conkey) WHERE conrelid = relation AND contype = 'p'
        UNION ALL SELECT unnest(ARRAY['named ' || relname, CASE WHEN indisunique THEN 'unique ' ELSE 'index ' END || (
            SELECT string_agg(attname, ',' ORDER BY n) FROM unnest(indkey) WITH ORDINALITY AS k (number, n)
            JOIN pg_attribute ON attrelid = indrelid AND attnum = number WHERE n <= indnkeyatts)])
@@ -143,27 +162,21 @@ const removedBy = (files: readonly PlanSql[]): ((part: Declared) => boolean) => 
     (/^(unique|index) /.test(fact) && names.some((each) => each.startsWith(`${name.toLowerCase()}_`)));
 };
 
-/** Names what the files of ddl/ created and the target lacks. Call it only once all of them have run. */
-export const droppedPartNotices = async (
+/** The statements that restore what the files of ddl/ declare and the target lacks. Call it only once all of them have run. */
+export const missingParts = async (
   db: Db,
   { plan, files }: Pick<MigrateRequest, 'plan' | 'files'>,
 ): Promise<string[]> => {
   const definitions = [...files.before, ...files.after];
   const changed = await changedFiles(db, plan.name, definitions);
-  const isRemoved = removedBy([...definitions, ...files.transform]);
+  const isRemoved = removedBy(definitions);
 
   // PostgreSQL cuts a longer name.
   const declared = definitions
     .flatMap(({ path, sql }) => (changed.includes(path) ? [] : declaredIn(sql)))
     .filter((part) => Buffer.byteLength(part.name) <= maxNameBytes && !isRemoved(part));
   const present = await presentParts(db, plan.name, [...new Set(declared.map(({ table }) => table))]);
-  const missing = declared.filter(({ table, fact }) => present.get(table)?.includes(fact) === false);
-  if (missing.length === 0) {
-    return [];
-  }
-
-  const repairs = missing.map(({ repair }) => `\n  ${repair};`);
-  return [
-    `The target lacks constraints, defaults or indexes that ddl/ has, and a run does not create them again. To restore them:${repairs.join('')}`,
-  ];
+  return declared
+    .filter(({ table, fact }) => present.get(table)?.includes(fact) === false)
+    .map(({ repair }) => repair);
 };

@@ -3,9 +3,6 @@ import type { Db } from '../../platform/postgres/pool.ts';
 // A run undoes a removed statement by dropping its relation. A privilege or a routine outlasts that, and a privilege may
 // by now have been granted by hand too, so Lastro only names such statements.
 
-export const changesPrivileges = (text: string): boolean =>
-  /^(grant|revoke|alter default privileges) /i.test(text);
-
 const relationPattern =
   /^(?:grant|revoke) .*? on (?:table |sequence )?((?:"[^"]+"|\w+)(?: \. (?:"[^"]+"|\w+))?) (?:to|from) /i;
 

@@ -5,7 +5,9 @@ import { type LeasedRun, runUnderLease } from '../../platform/jobs/runs.ts';
 import { outwaitKilledHolder } from '../../platform/ledger/killed-holder.ts';
 import { type Tx, transaction } from '../../platform/postgres/pool.ts';
 import type { Plan } from '../plan/plan-file.ts';
+import { isViewFile } from '../plan/plan-folder.ts';
 import { sourceName } from '../sqlserver/address.ts';
+import { changedFiles } from '../state/applied.ts';
 import {
   changeJournal,
   type Journal,
@@ -29,6 +31,7 @@ import {
 import { quotedPath } from '../tsql/names.ts';
 import type { MigrateDeps, MigrateRequest } from './deps.ts';
 import { adoptEarlierObjects, earlierRecord, earlierRelations } from './earlier-releases.ts';
+import { recogniseCopiedRows } from './own-rows.ts';
 import { changeTarget, loadedRanges, type Target } from './target.ts';
 
 export const migrateKind = 'migrate';
@@ -188,9 +191,10 @@ export const claimMigration = async (
   { run, lock, record: found = newRecord(deps, request) }: LockedMigration,
 ): Promise<LeasedMigration> => {
   const { plan, input } = request;
-  const record = isLive(found.phase)
-    ? found
-    : { ...found, plan, folder: input?.plan ?? null, source: sourceName(deps.source) };
+  const source =
+    request.acceptSource || found.phase === 'rolled_back' ? sourceName(deps.source) : found.source;
+  const record = isLive(found.phase) ? found : { ...found, plan, folder: input?.plan ?? null, source };
+
   const token = await transaction(deps.target, (tx) => claimRecord(tx, record));
   const journal = { pool: deps.pool, migration: plan.name, fence: run.fence };
   const target = { pool: deps.target, migration: plan.name, fence: { name: run.fence.name, token } };
@@ -249,6 +253,24 @@ const requireNoForeignRows = async (
     );
 };
 
+/** @throws ExpectedError if the target was copied from another address, as when a setting still names a test server */
+const requireSameSource = (
+  deps: MigrateDeps,
+  { acceptSource }: MigrateRequest,
+  record: MigrationRecord,
+): void => {
+  const source = sourceName(deps.source);
+  if (acceptSource || record.phase === 'rolled_back' || record.source === source) {
+    return;
+  }
+
+  throw new ExpectedError(
+    `${record.plan.name} was copied from ${record.source}, but the source is now ${source}. Check MIGRATE_SOURCE. ` +
+      'If that is the right server, `lastro migrate run` with --accept-source replaces the copy with its rows',
+    1,
+  );
+};
+
 /** Opens a migration for copying or comparing. @throws ExpectedError, before anything is changed, if that could lose rows */
 export const openForCopy = async (
   deps: MigrateDeps,
@@ -270,9 +292,19 @@ export const openForCopy = async (
       `${deps.targetName} has no current copy of the migration ${plan.name}. Check --target, or run \`lastro migrate run\` first`,
       1,
     );
+  if (record) requireSameSource(deps, request, record);
   if (record && command !== 'adopt') await requireOwnTables(deps, plan);
   if (command !== 'adopt' && command !== 'load') await requireNoForeignRows(deps, plan, record);
   const held = await claimMigration(deps, request, locked);
+
+  const edited = await changedFiles(deps.target, plan.name, [
+    ...request.files.before,
+    ...request.files.after,
+  ]);
+  if (record && !edited.every(isViewFile)) {
+    await recogniseCopiedRows(deps, held.target, record.plan);
+  }
+
   await openJournal(held.journal, { plan, source: held.record.source, target: deps.targetName });
   return held;
 };

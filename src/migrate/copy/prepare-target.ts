@@ -1,6 +1,6 @@
 import { ExpectedError } from '../../platform/errors.ts';
 import type { Tx } from '../../platform/postgres/pool.ts';
-import { isUpdated, type Plan } from '../plan/plan-file.ts';
+import { isUpdated } from '../plan/plan-file.ts';
 import { earlierFolder, isViewFile } from '../plan/plan-folder.ts';
 import {
   describeStatement,
@@ -10,8 +10,9 @@ import {
   storedIdentifier,
 } from '../plan/statements.ts';
 import { changedFiles, keptStatements, recordTexts, unappliedText } from '../state/applied.ts';
-import { DependentsError, dropObjects } from '../state/dependents.ts';
-import { grantStatements, grantsOnlyIn, type Privileges, readPrivileges } from '../state/grants.ts';
+import { dropObjects } from '../state/dependents.ts';
+import { requireDiscarded } from '../state/discard.ts';
+import { withholdingAccess } from '../state/grants.ts';
 import {
   findObjects,
   forgetDropped,
@@ -23,18 +24,19 @@ import {
   type TargetObject,
 } from '../state/objects.ts';
 import { missingObject, runUnless } from '../state/savepoint.ts';
+import { tablesWithOthersRows } from '../state/writers.ts';
 import { quotedPath } from '../tsql/names.ts';
+import { applyFile } from './apply-file.ts';
 import type { MigrateDeps, MigrateRequest } from './deps.ts';
 import { lastingNotices } from './lasting-statements.ts';
 import { advance, type LeasedMigration } from './lease.ts';
 import { type Outdated, outdatedBy, type Resolve } from './outdated.ts';
-import { applyFile, changeTarget } from './target.ts';
-import { createdTables } from './transformed-tables.ts';
+import { changeTarget } from './target.ts';
 
 // Brings a target in line with an updated plan or an edited view. One transaction undoes the statements that the plan no longer has, notes
 // the others as kept, and forgets that any file ran. The run then goes on as a first one does, but skips what was kept.
 
-type Request = Pick<MigrateRequest, 'plan' | 'files'>;
+type Request = Pick<MigrateRequest, 'plan' | 'files' | 'discard'>;
 
 /** @throws ExpectedError if the text of a file that ran is not known */
 const appliedStatements = async (tx: Tx, migration: string): Promise<Statement[]> => {
@@ -114,23 +116,10 @@ const dropParts = async (
 };
 
 /**
- * Returns the transformed tables with a chain of foreign keys to these relations. They are dropped too, since
- * `CREATE TABLE IF NOT EXISTS` would not restore those keys.
+ * @throws ExpectedError if the plan's files did not create one of the relations, or if something foreign depends on it or
+ * is stored in it
  */
-const referringTables = async (tx: Tx, plan: Plan, relations: readonly number[]): Promise<TargetObject[]> => {
-  const created = await createdTables(tx, plan);
-  const { rows } = await tx.query<{ oid: number }>(
-    `WITH RECURSIVE reached (oid) AS (
-       SELECT unnest($1::oid[])
-       UNION SELECT conrelid FROM pg_constraint JOIN reached ON confrelid = reached.oid WHERE conrelid = ANY ($2))
-     TABLE reached`,
-    [relations, relationOids(created)],
-  );
-  return created.filter((table) => rows.some(({ oid }) => oid === table.oid));
-};
-
-/** @throws ExpectedError if the plan's files did not create one of the relations, or something foreign depends on it */
-const dropRelations = async (tx: Tx, plan: Plan, oids: readonly number[]): Promise<void> => {
+const dropRelations = async (tx: Tx, { plan, discard }: Request, oids: readonly number[]): Promise<void> => {
   const { owned, fromFiles, adopted } = await inventoryOf(tx, plan.name);
   const isForeign = ({ oid }: TargetObject): boolean => !relationOids(fromFiles).includes(oid);
   const relations = await findObjects(tx, "o.classid = 'pg_class'::regclass AND o.oid = ANY ($1)", [oids]);
@@ -143,11 +132,13 @@ const dropRelations = async (tx: Tx, plan: Plan, oids: readonly number[]): Promi
     );
   }
 
+  requireDiscarded(await tablesWithOthersRows(tx, plan.name, relations), discard);
+
   const takenOver = relationOids(
     [...adopted, ...(await relationsNamed(tx, relationsOf(plan)))].filter(isForeign),
   );
   await dropObjects(tx, plan.name, {
-    dropped: [...relations, ...(await referringTables(tx, plan, oids))],
+    dropped: relations,
     // The foreign keys of adopted tables were added by the plan's files, but an adopted view would be lost.
     owned: owned.filter(({ type, oid }) => type === 'table' || !takenOver.includes(oid)),
   });
@@ -204,11 +195,8 @@ const notUndone = async (
 };
 
 /** Undoes what the plan no longer has. Returns notices about what the run will not restore. */
-const undoOutdated = async (
-  tx: Tx,
-  { plan, files }: Request,
-  wanted: readonly Statement[],
-): Promise<string[]> => {
+const undoOutdated = async (tx: Tx, request: Request, wanted: readonly Statement[]): Promise<string[]> => {
+  const { plan, files } = request;
   const { name } = plan;
   await recordTexts(tx, name, [...files.before, ...files.after, ...(files.earlier ?? [])]);
   const applied = await appliedStatements(tx, name);
@@ -216,7 +204,7 @@ const undoOutdated = async (
   const outdated = outdatedBy(wanted, applied, resolve);
 
   await forgetLifted(tx, name, outdated);
-  await dropRelations(tx, plan, [...outdated.relations]);
+  await withholdingAccess(tx, name, () => dropRelations(tx, request, [...outdated.relations]));
   await dropParts(tx, name, outdated.statements, resolve);
   await forgetDropped(tx, name);
   await removeComments(tx, name, outdated);
@@ -249,12 +237,8 @@ const undoOutdated = async (
   return notices;
 };
 
-/** Undoes the edits that a run applies, if there are any. Returns the privileges from before that. */
-const undoEdits = async (
-  { notify }: MigrateDeps,
-  held: LeasedMigration,
-  request: Request,
-): Promise<Privileges | undefined> => {
+/** Undoes the edits that a run applies, if there are any. */
+const undoEdits = async ({ notify }: MigrateDeps, held: LeasedMigration, request: Request): Promise<void> => {
   const { plan, files } = request;
   const { pool } = held.target;
   const definitions = [...files.before, ...files.after];
@@ -263,82 +247,42 @@ const undoEdits = async (
   if (!isUpdated(plan) && !changed.every(isViewFile)) {
     // An edited file stops the run when its turn comes.
     for (const path of changed.filter((each) => !definitions.some((file) => file.path === each))) {
-      notify?.(unappliedText(path));
+      notify?.(unappliedText(path, plan));
     }
-    return undefined;
+    return;
   }
 
   // After an interrupted run, statements can be kept whose file has not run again.
   const unwanted = await keptStatements(pool, plan.name);
   if (unwanted.size + changed.length === 0) {
-    return undefined;
+    return;
   }
   const wanted = definitions.flatMap(({ sql }) => statementsOf(sql));
   for (const { text } of wanted) {
     unwanted.delete(text);
   }
   if (unwanted.size + changed.length === 0) {
-    return undefined;
+    return;
   }
 
   await advance(held, 'copy');
-  const privileges = await readPrivileges(pool);
-  const isOnlyRemoval = !isUpdated(plan) && !definitions.some(({ path }) => changed.includes(path));
-  const notices = await changeTarget(held.target, (tx) => undoOutdated(tx, request, wanted)).catch(
-    (error: unknown) => {
-      if (!isOnlyRemoval || !(error instanceof ExpectedError)) {
-        throw error;
-      }
-      const cause =
-        error instanceof DependentsError
-          ? `these objects would be dropped too: ${error.dependents.join(', ')}`
-          : error.message;
-      const subject = changed.length > 1 ? 'are gone, but their views stay' : 'is gone, but its view stays';
-      return [`${changed.join(', ')} ${subject}: ${cause}.`];
-    },
-  );
-
-  for (const notice of notices) {
+  for (const notice of await changeTarget(held.target, (tx) => undoOutdated(tx, request, wanted))) {
     notify?.(notice);
   }
-  return privileges;
-};
-
-/** Names the privileges of dropped relations that the plan's files have not granted again. */
-const lostGrantsNotice = (before: Privileges, after: Privileges): string | undefined => {
-  const lost = grantsOnlyIn(before, after).filter(({ object }) => /^(TABLE|SEQUENCE) /.test(object));
-  if (lost.length === 0) {
-    return undefined;
-  }
-
-  const names = [...new Set(lost.map(({ identity }) => identity))];
-  const statements = grantStatements(lost).map((sql) => `\n  ${sql}`);
-  return `The update dropped ${names.join(', ')}. Grant again any privileges that the plan's files do not.${statements.join('')}`;
 };
 
 /**
- * Undoes what the plan no longer has, runs the files that come before the load, and then `work`.
+ * Undoes what the plan no longer has, and runs the files that come before the load.
  * @throws ExpectedError
  */
-export const withPreparedTarget = async <Result>(
+export const prepareTarget = async (
   deps: MigrateDeps,
   held: LeasedMigration,
   request: Request,
-  work: () => Promise<Result>,
-): Promise<Result> => {
-  const before = await undoEdits(deps, held, request);
+): Promise<void> => {
+  await undoEdits(deps, held, request);
 
-  try {
-    for (const { path, sql } of request.files.before) {
-      await applyFile(held.target, path, sql);
-    }
-    return await work();
-  } finally {
-    // After a lost connection, the error of `work` is the one to report.
-    const after = before && (await readPrivileges(held.target.pool).catch(() => undefined));
-    const notice = before && after && lostGrantsNotice(before, after);
-    if (notice) {
-      deps.notify?.(notice);
-    }
+  for (const file of request.files.before) {
+    await applyFile(held.target, request.plan, file);
   }
 };

@@ -6,15 +6,16 @@ import * as ledger from '../../platform/ledger/ledger.ts';
 import type { Tx } from '../../platform/postgres/pool.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { accessFindings, requireNone } from '../plan/access.ts';
+import { requireNoParsedDates } from '../plan/conversions.ts';
 import { driftNotices } from '../plan/drift.ts';
 import { requireConsistent } from '../plan/entry-notices.ts';
 import { requireSameModel } from '../plan/fingerprint.ts';
 import { byName, type SourceModel } from '../plan/model.ts';
 import type { Plan } from '../plan/plan-file.ts';
-import type { PlanSql } from '../plan/plan-folder.ts';
 import { readModel } from '../sqlserver/catalogue.ts';
 import type { SqlServer } from '../sqlserver/connection.ts';
 import { retryDeadlocks } from '../sqlserver/errors.ts';
+import { restoreAccess } from '../state/grants.ts';
 import {
   changeJournal,
   readJournal,
@@ -23,31 +24,31 @@ import {
   sizeOf,
   type TableJournal,
 } from '../state/journal.ts';
-import { requireTables } from '../state/objects.ts';
+import { recordCreated, requireTables } from '../state/objects.ts';
 import { withRealTypes } from '../state/real-types.ts';
-import { overwriteText } from '../state/transformation.ts';
+import { applyFile, runFile } from './apply-file.ts';
 import type { Changes } from './changed-rows.ts';
 import { isTracked, trackingVersion } from './changes.ts';
 import type { CopyDeps } from './copy-table.ts';
 import { type Counters, counterStatements, readCounters, skipTakenIdentities } from './counters.ts';
 import type { MigrateDeps, MigrateRequest } from './deps.ts';
-import { droppedPartNotices } from './dropped-parts.ts';
+import { missingParts } from './dropped-parts.ts';
 import { advance, type LeasedMigration, migrateKind, pairJournal, withMigrationLease } from './lease.ts';
-import { withPreparedTarget } from './prepare-target.ts';
-import { languageNotices, withPlanSession } from './session.ts';
+import { prepareTarget } from './prepare-target.ts';
+import { requireLanguage, withPlanSession } from './session.ts';
 import { stagingPrefix } from './stage.ts';
 import {
   analyseTables,
-  applyFile,
   changeTarget,
   dropConstraints,
   isConstraintViolation,
   restoreConstraint,
-  runFile,
   unfinished,
 } from './target.ts';
-import { markTransformationDue, transform } from './transform.ts';
+import { markTransformationDue, requireTransformable, transform } from './transform/transform.ts';
 import { updateTable } from './update-table.ts';
+
+type Request = Pick<MigrateRequest, 'plan' | 'files' | 'discard'>;
 
 /**
  * Reads the source database's structure from its catalog.
@@ -168,16 +169,22 @@ export class ConflictError extends ExpectedError {
 }
 
 /**
- * Restores the dropped constraints and runs the post-load SQL files. Stops at the first constraint violation
- * and returns it.
+ * Restores the constraints that the copy or a person dropped, and runs the post-load SQL files. Stops at the first
+ * constraint violation and returns it.
  */
 const finishTarget = async (
   { run, target }: LeasedMigration,
-  files: readonly PlanSql[],
+  request: Request,
 ): Promise<Conflict | undefined> => {
   try {
     for (let isLeft = true; isLeft; ) isLeft = await restoreConstraint(target);
-    for (const { path, sql } of files) await applyFile(target, path, sql);
+    for (const file of request.files.after) await applyFile(target, request.plan, file);
+
+    for (const sql of await missingParts(target.pool, request)) {
+      await changeTarget(target, (tx) =>
+        recordCreated(tx, target.migration, () => runFile(tx, `Cannot restore \`${sql}\``, sql)),
+      );
+    }
     return undefined;
   } catch (error) {
     if (!isConstraintViolation(error)) throw error;
@@ -211,8 +218,8 @@ type Reading = {
 const copyIntoPrepared = async (
   deps: MigrateDeps,
   held: LeasedMigration,
-  { plan: planned, files }: Pick<MigrateRequest, 'plan' | 'files'>,
-  { server, isSnapshot, isFrozen = false, model, version }: Reading & Pick<Copied, 'model' | 'version'>,
+  { plan: planned, files, discard }: Request,
+  { server, isSnapshot, model, version }: Reading & Pick<Copied, 'model' | 'version'>,
 ): Promise<Copied> => {
   const { run, journal, target } = held;
   const stage = (name: 'copy' | 'transform', edge: 'from' | 'to') =>
@@ -220,9 +227,12 @@ const copyIntoPrepared = async (
 
   await requireTables(target.pool, planned);
   const plan = await withRealTypes(target.pool, planned, deps.notify);
+  requireNoParsedDates(plan);
+
+  const request = { plan, files, discard };
   await advance(held, 'copy');
   await pairJournal(held);
-  const due = await markTransformationDue(target, { plan, files });
+  await markTransformationDue(target, request);
 
   await stage('copy', 'from');
   const snapshot = isSnapshot ? server : undefined;
@@ -231,7 +241,9 @@ const copyIntoPrepared = async (
   await stage('copy', 'to');
 
   await stage('transform', 'from');
-  const conflict = await finishTarget(held, files.after);
+  const conflict = await finishTarget(held, request);
+  await changeTarget(target, (tx) => restoreAccess(tx, plan.name, false));
+
   // Read after the copy, because identities and sequences advance while rows are copied.
   const counters = await readCounters(server, model);
   for (const { sql } of counterStatements(plan, counters)) {
@@ -239,14 +251,8 @@ const copyIntoPrepared = async (
   }
   await changeTarget(target, (tx) => skipTakenIdentities(tx, plan, counters));
 
-  const { overwrites } = conflict
-    ? due
-    : await transform(target, { plan, files }, due, { ...deps, isFrozen });
-  for (const overwrite of overwrites) {
-    deps.notify?.(`${overwriteText(overwrite)}.`);
-  }
-  for (const notice of conflict || isFrozen ? [] : await droppedPartNotices(target.pool, { plan, files })) {
-    deps.notify?.(notice);
+  if (!conflict) {
+    await transform(target, request, deps);
   }
   await stage('transform', 'to');
 
@@ -258,20 +264,24 @@ const copyIntoPrepared = async (
 export const copyAll = async (
   deps: MigrateDeps,
   held: LeasedMigration,
-  request: Pick<MigrateRequest, 'plan' | 'files'>,
+  request: Request,
   reading: Reading,
 ): Promise<Copied> => {
   requireConsistent(request.plan);
   const model = await readPlannedModel(reading.server, request.plan);
   const version = await trackingVersion(reading.server, model);
-  const ofLanguage = reading.isFrozen ? [] : await languageNotices(deps.source, request.plan, model);
-  for (const notice of [...driftNotices(request, model), ...ofLanguage]) {
+  for (const notice of driftNotices(request, model)) {
     deps.notify?.(notice);
   }
 
-  return withPreparedTarget(deps, held, request, () =>
-    copyIntoPrepared(deps, held, request, { ...reading, model, version }),
-  );
+  // The same cutover has checked these before the freeze, and the transformation checks its tables again.
+  if (!reading.isFrozen) {
+    await requireLanguage(deps.source, request.plan, model);
+    await requireTransformable(held.target, request);
+  }
+
+  await prepareTarget(deps, held, request);
+  return copyIntoPrepared(deps, held, request, { ...reading, model, version });
 };
 
 /**

@@ -1,3 +1,4 @@
+import { ExpectedError } from '../../platform/errors.ts';
 import { languageDependents } from '../plan/language-dependents.ts';
 import type { SourceModel } from '../plan/model.ts';
 import type { Plan } from '../plan/plan-file.ts';
@@ -14,19 +15,20 @@ export const withPlanSession = <Result>(
   work: (server: SqlServer) => Promise<Result>,
 ): Promise<Result> => withSqlServer(source, signal, work, plan.source.language);
 
-/** Warns if a plan records no language, the login has another than `us_english`, and an expression depends on it. */
-export const languageNotices = async (source: string, plan: Plan, model: SourceModel): Promise<string[]> => {
+/** @throws ExpectedError if a plan records no language, the login has another than `us_english`, and an expression depends on it. */
+export const requireLanguage = async (source: string, plan: Plan, model: SourceModel): Promise<void> => {
   const dependents = plan.source.language ? [] : languageDependents(plan, model);
   if (dependents.length === 0) {
-    return [];
+    return;
   }
 
   const { name } = await withSqlServer(source, undefined, readLanguage, 'login');
   if (name === usEnglish.name) {
-    return [];
+    return;
   }
-  return [
-    `This plan reads the source in us_english, but the login's language is ${name}, and these depend on it: ${dependents.map((each) => each.name).join(', ')}. ` +
-      "Run `lastro migrate plan --update` with --source-language and the applications' language.",
-  ];
+  throw new ExpectedError(
+    `This plan records no language. The login's is ${name}, and these depend on it: ${dependents.map((each) => each.name).join(', ')}. ` +
+      "Run `lastro migrate plan --update` with --source-language and the applications' language",
+    1,
+  );
 };

@@ -1,4 +1,4 @@
-import { createHash } from 'node:crypto';
+import { createHash, hash } from 'node:crypto';
 import { ExpectedError } from '../../platform/errors.ts';
 import { ObjectNotFoundError, type Store } from '../../platform/store/store.ts';
 import { newId } from '../../shared/ids.ts';
@@ -6,6 +6,7 @@ import type { PlanTable } from '../plan/plan-file.ts';
 import type { Journal, StagedRange } from '../state/journal.ts';
 import { countRows } from '../text/blocks.ts';
 import { lastLineOf } from '../text/fields.ts';
+import { hashRows } from '../text/rows-hash.ts';
 
 /** Returns the object store prefix of a migration's staged COPY text. */
 export const stagingPrefix = (migration: string): string => `migrate/${migration}/`;
@@ -70,3 +71,16 @@ export async function* stagedText(store: Store, ...ranges: readonly StagedRange[
       );
   }
 }
+
+/**
+ * SHA-256 of the hashes of the table's ranges in order, each over the range's rows as COPY text. For a table without a key,
+ * the hash of its rows in any order.
+ */
+export const rootOf = async (
+  store: Store,
+  table: PlanTable,
+  ranges: readonly StagedRange[],
+): Promise<string> =>
+  table.key.length > 0
+    ? hash('sha256', ranges.map(({ sha256 }) => sha256).join('\n'), 'hex')
+    : (await hashRows(stagedText(store, ...ranges))).sha256;

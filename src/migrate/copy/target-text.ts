@@ -3,19 +3,16 @@ import { copyOutOf } from '../../platform/postgres/copy.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import type { PlanTable } from '../plan/plan-file.ts';
 import { type Span, targetQuery } from '../state/key-position.ts';
-
-/** Session settings that make PostgreSQL print values exactly as they appear in the staged text. */
-export const printSettings =
-  "SET timezone = 'UTC'; SET datestyle = 'ISO'; SET extra_float_digits = 1; SET bytea_output = 'hex'";
+import { printSettings, setLocally } from '../state/settings.ts';
 
 /** The rows of a query as COPY text, in blocks of whole rows. */
 export async function* textOf(pool: Pool, query: string, options = 'FORMAT text'): AsyncGenerator<Buffer> {
   const client = await pool.connect();
   let isRead = false;
   try {
-    await client.query(printSettings);
+    await client.query(`BEGIN; ${setLocally(printSettings)}`);
     yield* copyOutOf(client as unknown as Db, `COPY (${query}) TO STDOUT (${options})`);
-    await client.query('RESET ALL');
+    await client.query('COMMIT');
     isRead = true;
   } finally {
     // Destroys a connection whose response was not fully read, since the remainder would corrupt the next

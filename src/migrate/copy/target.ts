@@ -6,11 +6,10 @@ import { type Tx, transaction } from '../../platform/postgres/pool.ts';
 import { codeOf } from '../../shared/errors.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import type { Plan, PlanTable } from '../plan/plan-file.ts';
-import { lineAt, remainingSql } from '../plan/statements.ts';
-import { keptStatements, recordTexts, sqlHash } from '../state/applied.ts';
 import type { StagedRange } from '../state/journal.ts';
 import { type KeyPosition, keysCondition, type Span, targetCondition } from '../state/key-position.ts';
-import { mayComment, recordCreated, restoreMarkers } from '../state/objects.ts';
+import { columnListSql } from '../state/parts.ts';
+import { recordWriter } from '../state/writers.ts';
 import { quotedPath } from '../tsql/names.ts';
 import { copyRows, type RowsText } from './copy-rows.ts';
 import { deleteRows } from './delete-rows.ts';
@@ -119,6 +118,8 @@ const replaceRanges = (target: Target, table: PlanTable, ranges: readonly Loadab
       'SELECT number FROM lastro_migrate.ranges WHERE migration = $1 AND source = $2',
       [target.migration, table.source],
     );
+    await recordWriter(tx, target.migration);
+
     const there = new Set(rows.map(({ number }) => number));
     for (const { range, span, mayHaveRows } of ranges)
       if (mayHaveRows || there.has(range.number))
@@ -185,6 +186,7 @@ export const replaceRows = async (
     await changeTarget(target, async (tx) => {
       await deleteRows(tx, target.migration, table, keysCondition(table, keys));
       await copyRows(tx, table, () => text);
+      await recordWriter(tx, target.migration);
       for (const range of ranges) await recordRangeIn(tx, target, table, range);
     });
     return true;
@@ -236,66 +238,23 @@ export const trimTarget = async (
 };
 
 /**
- * Runs a SQL file of the plan, unless it has already run.
- * @throws ExpectedError if it fails or was edited after it ran
- */
-export const applyFile = async (target: Target, path: string, sql: string): Promise<void> =>
-  changeTarget(target, async (tx) => {
-    const { rows } = await tx.query<{ sha256: string }>(
-      'SELECT sha256 FROM lastro_migrate.files WHERE migration = $1 AND path = $2',
-      [target.migration, path],
-    );
-    if (rows[0]?.sha256 === sqlHash(sql)) return;
-    if (rows[0])
-      throw new ExpectedError(
-        `${path} was edited after it ran. Run \`lastro migrate rollback\` first, or restore the file and put the change into a new one. After \`lastro migrate plan --update\`, a run applies the edit`,
-        1,
-      );
-
-    const remaining = remainingSql(sql, await keptStatements(tx, target.migration));
-    await recordCreated(tx, target.migration, () => runFile(tx, path, remaining), path);
-    if (mayComment({ sql })) {
-      await restoreMarkers(tx, target.migration);
-    }
-    await recordFileIn(tx, target, path, sql);
-  });
-
-const recordFileIn = async (tx: Tx, { migration }: Target, path: string, sql: string): Promise<void> => {
-  await tx.query('INSERT INTO lastro_migrate.files VALUES ($1, $2, $3) ON CONFLICT DO NOTHING', [
-    migration,
-    path,
-    sqlHash(sql),
-  ]);
-  await recordTexts(tx, migration, [{ path, sql }]);
-};
-
-/** Records a SQL file as applied to the target without running it. */
-export const noteFile = (target: Target, path: string, sql: string): Promise<unknown> =>
-  changeTarget(target, (tx) => recordFileIn(tx, target, path, sql));
-
-/** Runs a SQL file. @throws ExpectedError with the line that PostgreSQL rejects */
-export const runFile = async (tx: Tx, path: string, sql: string): Promise<void> => {
-  try {
-    await tx.query(sql);
-  } catch (error) {
-    if (!(error instanceof pg.DatabaseError)) throw error;
-    const { position, message } = error;
-    const line = position === undefined ? '' : `, line ${lineAt(sql, Number(position) - 1)}`;
-    throw new ExpectedError(`${path}${line}: PostgreSQL error: ${message}`, 1, { cause: error });
-  }
-};
-
-/**
  * Whether an error is a foreign key or unique violation. These occur when applications write to the source
  * during the copy, because tables and rows are read at different times.
  */
 export const isConstraintViolation = (error: unknown): boolean =>
   /^(23503|23505)$/.test(codeOf(error instanceof ExpectedError ? error.cause : error));
 
+/** The statement that does what a foreign key's ON DELETE would have done for the rows that the source no longer has, if anything. */
+const deleteActionSql = `format(
+  CASE confdeltype WHEN 'c' THEN 'DELETE FROM %1$s' WHEN 'n' THEN 'UPDATE %1$s SET %5$s' END
+    || ' WHERE (%2$s) IN (SELECT %2$s FROM %1$s EXCEPT SELECT %4$s FROM %3$s); ',
+  conrelid::regclass, ${columnListSql('conrelid', 'conkey')}, confrelid::regclass, ${columnListSql('confrelid', 'confkey')},
+  ${columnListSql('conrelid', 'coalesce(confdelsetcols, conkey)', '%I = NULL')})`;
+
 /**
  * Drops constraints of a table: the named one that rows violate, or else its foreign keys in both directions (so that
  * tables can be loaded in any order) and its NOT VALID checks (which old rows may violate). The target records how to
- * recreate them. Returns how many were dropped.
+ * recreate them. The keys of the tables of ddl/ count too, because a copy also deletes the rows that it only updates. Returns how many were dropped.
  */
 export const dropConstraints = (
   target: Target,
@@ -307,14 +266,22 @@ export const dropConstraints = (
     await tx.query("SELECT pg_advisory_xact_lock(hashtext('lastro_migrate'))");
     const { rows } = await tx.query<{ drop: string; make: string }>(
       `SELECT format('ALTER TABLE %s DROP CONSTRAINT %I', conrelid::regclass, conname) AS drop,
-         format('ALTER TABLE %s ADD CONSTRAINT %I %s', conrelid::regclass, conname, pg_get_constraintdef(oid)) AS make
-       FROM pg_constraint WHERE conrelid = ANY ($1::regclass[]) AND $3::regclass IN (conrelid, confrelid)
+         concat(CASE WHEN conrelid <> ALL ($1::regclass[]) THEN ${deleteActionSql} END,
+           format('ALTER TABLE %s ADD CONSTRAINT %I %s', conrelid::regclass, conname, pg_get_constraintdef(oid))) AS make
+       FROM pg_constraint WHERE $3::regclass IN (conrelid, confrelid)
+         AND (conrelid = ANY ($1::regclass[]) OR (pg_identify_object('pg_class'::regclass, conrelid, 0)).identity IN (
+           SELECT identity FROM lastro_migrate.objects WHERE migration = $4 AND file <> '' AND conparentid = 0))
          AND CASE WHEN $2::text IS NULL THEN contype = 'f' OR (contype = 'c' AND NOT convalidated) ELSE conname = $2 END
        UNION ALL
        SELECT format('DROP INDEX %s', indexrelid::regclass), pg_get_indexdef(indexrelid) FROM pg_index
        WHERE indrelid = $3::regclass AND indexrelid::regclass::oid IN (SELECT oid FROM pg_class WHERE relname = $2)
          AND NOT EXISTS (SELECT FROM pg_constraint WHERE conindid = indexrelid)`,
-      [tables.map((each) => quotedPath(each.target)), constraint ?? null, quotedPath(table.target)],
+      [
+        tables.map((each) => quotedPath(each.target)),
+        constraint ?? null,
+        quotedPath(table.target),
+        target.migration,
+      ],
     );
     for (const { drop, make } of rows) {
       await tx.query('INSERT INTO lastro_migrate.lifted (migration, sql) VALUES ($1, $2)', [

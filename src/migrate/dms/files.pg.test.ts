@@ -78,7 +78,6 @@ it.each([
   ['another delimiter', load, `${header}${row}`.replaceAll(',', '|'), /line 1: .*CsvDelimiter/],
   ['a field too many', load, `7,${row}`, /line 1: .* found 6 fields. Set AddColumnName/],
   ['a missing column', load, 'Id,Nome,Uf,Classe\n1,Segredo,SP,a\n', /line 1: the header has no column Renda/],
-  ['NULL where it may be a name', load, `${row}2,NULL,SP,a,1\n`, /line 2: Nome .* Set CsvNullValue/],
   ['an unknown operation', '20261201-1.csv', `Op,${header}X,${row}`, /line 2: expected I, U or D/],
   ['Latin-1', load, Buffer.from(`${row}2,Segredo João,SP,a,1\n`, 'latin1'), /line 2: the text is not UTF-8/],
   ['a change without a key', '20261201-1.csv', `I,${row}U,NULL,Segredo,SP,a,1\n`, /line 2: Id is NULL/],

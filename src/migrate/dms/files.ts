@@ -205,12 +205,10 @@ export const copyFile = async (
   );
   const isParquet = /\.parquet$/i.test(key);
   const nullMarker = isParquet ? newId('null', new Date()) : (files.nullMarker ?? 'NULL');
-  const isMarkerChosen = files.nullMarker !== undefined;
   const layout = {
     table,
     isChange,
     nullMarker,
-    isMarkerChosen,
     required: new Set(rows.map(({ name }) => name)),
   };
   const file = (await files.store.get(key)).stream();

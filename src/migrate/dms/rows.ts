@@ -14,9 +14,8 @@ export class LineError extends Error {}
 export type Layout = {
   readonly table: PlanTable;
   readonly required: ReadonlySet<string>;
+  /** A text that equals the marker becomes NULL, until the next run compares it with the source. */
   readonly nullMarker: string;
-  /** The user gave the marker. A value that equals it becomes NULL until the next run compares it with the source. */
-  readonly isMarkerChosen: boolean;
   readonly isChange: boolean;
 };
 
@@ -115,7 +114,7 @@ const placesIn = (first: readonly string[], { table, isChange }: Layout): Places
  * @throws LineError, which the returned function can also throw
  */
 export const lineWriter = (first: readonly string[], layout: Layout) => {
-  const { table, required, nullMarker, isMarkerChosen, isChange } = layout;
+  const { table, required, nullMarker, isChange } = layout;
   const { hasHeader, hasOperation, places } = placesIn(first, layout);
   const isAmbiguous = table.columns.map((column) => canBeValue(column, nullMarker));
   const respellers = table.columns.map(respeller);
@@ -139,12 +138,7 @@ export const lineWriter = (first: readonly string[], layout: Layout) => {
         throw new LineError(
           `${column.source} is NULL, which ${table.target} does not allow. Reload the table in DMS`,
         );
-      if (!isAmbiguous[at] || isMarkerChosen || operation === 'D') return '\\N';
-      throw new LineError(
-        `${column.source} has the marker for NULL, which could also be a real value, such as the surname NULL. ` +
-          'Set CsvNullValue to a marker that no text has, such as \\N, load again, and pass it with --dms-null. ' +
-          'Or pass --dms-null NULL, and the next run restores such values from the source',
-      );
+      return '\\N';
     });
     return `${(isChange ? [operation, ...values] : values).join('\t')}\n`;
   };

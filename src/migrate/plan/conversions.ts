@@ -1,3 +1,4 @@
+import { ExpectedError } from '../../platform/errors.ts';
 import { isText, partsOf } from '../tsql/types.ts';
 import type { Plan, PlanColumn } from './plan-file.ts';
 
@@ -14,18 +15,31 @@ const otherTypes = /^(time|interval|bool|(small|big)?int|numeric|decimal|real|do
 export const parsesDates = ({ type, targetType }: PlanColumn): boolean =>
   isText(type) && dateTypes.test(targetType.trim().toLowerCase());
 
-const monthFirst = 'PostgreSQL reads 01/02/2026 as the 2nd of January. ';
-
-const isParsed = (column: PlanColumn): boolean =>
-  parsesDates(column) || (isText(column.type) && otherTypes.test(partsOf(column.targetType).name));
-
-/** Warns of the text columns to which the plan gives a type that is not text. A `read` expression sets its own spelling. */
-export const conversionNotices = ({ tables }: Plan): string[] =>
+/** The text columns without a `read` expression, which would set its own spelling, that meet a condition. */
+const textColumns = ({ tables }: Plan, condition: (column: PlanColumn) => boolean) =>
   tables.flatMap(({ source, columns }) =>
     columns
-      .filter((column) => column.read === undefined && isParsed(column))
-      .map(
-        (column) =>
-          `${source}.${column.source} is text, which "targetType" does not convert. ${parsesDates(column) ? monthFirst : ''}\`validate\` fails unless each value is spelled as PostgreSQL prints a ${column.targetType}. ${conversionAdvice}.`,
-      ),
+      .filter((column) => column.read === undefined && isText(column.type) && condition(column))
+      .map((column) => ({ name: `${source}.${column.source}`, type: column.targetType })),
+  );
+
+/** @throws ExpectedError if the plan stores text as a date, because PostgreSQL would read 01/02/2026 month first */
+export const requireNoParsedDates = (plan: Plan): void => {
+  const [column] = textColumns(plan, parsesDates);
+  if (column) {
+    throw new ExpectedError(
+      `${column.name} is text, and cannot be copied into a ${column.type}: nothing says whether 01/02/2026 is in January or February. ${conversionAdvice}`,
+      1,
+    );
+  }
+};
+
+/** Warns of the text columns to which the plan gives a type that is neither text nor a date. */
+export const conversionNotices = (plan: Plan): string[] =>
+  textColumns(
+    plan,
+    ({ targetType }) => otherTypes.test(partsOf(targetType).name) && !dateTypes.test(targetType),
+  ).map(
+    ({ name, type }) =>
+      `${name} is text, which "targetType" does not convert. \`validate\` fails unless each value is spelled as PostgreSQL prints a ${type}. ${conversionAdvice}.`,
   );

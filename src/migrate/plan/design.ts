@@ -46,8 +46,6 @@ export type Design = {
   readonly digits: ReadonlySet<string>;
   /** The SQL files of the plan, by path. */
   readonly files: Readonly<Record<string, string>>;
-  /** Whether any translated expression reads the clock. */
-  readonly readsClock: boolean;
 };
 
 /** Formats a UTC offset: -180 minutes becomes `-03:00`. */
@@ -76,6 +74,12 @@ const timeZoneSql = ({ state }: SourceModel, timeZone: string | undefined): stri
     `--time-zone: ${timeZone} is at UTC${currentOffset(timeZone)} now, but the source is at UTC${offset}`,
   );
 };
+
+/** Whether SQL that Lastro translated reads the local time at one UTC offset, because no time zone was named. */
+export const readsLocalTime = (sql: string): boolean =>
+  sql.includes("statement_timestamp() AT TIME ZONE interval '");
+
+export const needsTimeZone = ({ files }: Design): boolean => Object.values(files).some(readsLocalTime);
 
 const sequenceTarget = (
   { name: schema, keepCase, decisions }: DesignOptions,
@@ -183,7 +187,6 @@ export const designMigration = (model: SourceModel, options: DesignOptions): Des
       ...(comments.length > 0 ? [commentsFile(comments)] : []),
       ...views.flatMap(({ file }) => (file ? [[file.path, file.text]] : [])),
     ]),
-    readsClock: [...tables, ...views].some(({ volatility }) => volatility.has('clock')),
   };
 };
 

@@ -1,9 +1,9 @@
 import { ExpectedError } from '../../platform/errors.ts';
 import { entryNotices } from './entry-notices.ts';
-import { fileNotices } from './file-notices.ts';
+import { fileDoubts } from './file-notices.ts';
 import { newIndexes } from './fingerprint.ts';
 import { nameOf, type SourceModel } from './model.ts';
-import type { Plan } from './plan-file.ts';
+import { acceptanceOf, type Plan } from './plan-file.ts';
 import type { PlanFiles } from './plan-folder.ts';
 import { isSelected } from './selection.ts';
 
@@ -35,12 +35,12 @@ export const driftNotices = (
   const tables = plan.options ? unplannedTables(plan, model) : [];
   if (tables.length > 0) notices.push(`${unplannedText(tables)}.`);
 
-  return [...notices, ...entryNotices(plan, model), ...fileNotices(files)];
+  const ofFiles = fileDoubts(files).filter(({ finding }) => !acceptanceOf(plan.accepted, finding));
+  return [...notices, ...entryNotices(plan, model), ...ofFiles.map(({ words }) => words)];
 };
 
 /** @throws ExpectedError if the source has a table that is neither planned nor known to be excluded */
 export const requireComplete = (plan: Plan, model: SourceModel): void => {
   const tables = unplannedTables(plan, model);
-  if (tables.length > 0)
-    throw new ExpectedError(`--complete: nothing was switched. ${unplannedText(tables)}`, 1);
+  if (tables.length > 0) throw new ExpectedError(`Nothing was switched. ${unplannedText(tables)}`, 1);
 };

@@ -33,7 +33,8 @@ const dumpSql = `
   ORDER BY 1`;
 
 /** What every certificate of this plan says. */
-const usual = /^(The source was not frozen|Defaults, checks|Transformed tables are not compared)/;
+const usual =
+  /^(The source was not frozen|Defaults, checks|Transformed tables are not compared|transform\/ has no check)/;
 
 /** Runs and validates the plan, and returns the lines that an `Outcome` matches. A crash fails the test. */
 const remarksOf = async ({ lastro, plan }: MigrationProject, isUpdated: boolean): Promise<string> => {
@@ -87,7 +88,7 @@ describe('an edit of a plan that has run', () => {
       withProject(sourceScript, async (project) => {
         await project.draft('--exclude', 'dbo.Lixo');
         await project.review(({ accepted }) => {
-          accepted.push({ finding: 'cut:dbo.Cliente.Criado', by: 'Clara', reason: 'not read' });
+          accepted.unshift({ finding: 'cut:dbo.Cliente.Criado', by: 'Clara', reason: 'not read' });
         });
         for (const [path, sql] of Object.entries(ownFiles)) {
           await project.write(path, sql);

@@ -1,7 +1,7 @@
 import { hash } from 'node:crypto';
 import { ExpectedError } from '../../platform/errors.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
-import { conversionNotices } from './conversions.ts';
+import { conversionNotices, requireNoParsedDates } from './conversions.ts';
 import { nameOf, type SourceModel } from './model.ts';
 import type { Plan, PlanColumn } from './plan-file.ts';
 import { matchesAny, unmatchedPatterns } from './selection.ts';
@@ -71,7 +71,7 @@ const optionNotices = ({ options, tables }: Plan, model: SourceModel): string[] 
   ];
 };
 
-const acceptanceNotices = ({ accepted, tables }: Plan): string[] => {
+const acceptanceNotices = ({ accepted, tables, views }: Plan): string[] => {
   const subjects = tables.flatMap(({ source, columns }) =>
     columns.map((column) => `${source}.${column.source}`),
   );
@@ -80,15 +80,17 @@ const acceptanceNotices = ({ accepted, tables }: Plan): string[] => {
       ['*', ...subjects].map((name) => `${kind}:${name}`),
     ),
     ...tables.map(({ source }) => `row-security:${source}`),
+    ...[{ source: '*' }, ...tables].map(({ source }) => `case:${source}`),
+    ...[{ source: '*' }, ...views].map(({ source }) => `view:${source}`),
   ]);
   const findings = accepted.map(({ finding }) => finding);
 
   return [
     ...findings
-      .filter((finding) => !possible.has(finding))
+      .filter((finding) => !possible.has(finding) && !/^(key|collision|file|time-zone):/.test(finding))
       .map(
         (finding) =>
-          `plan.json accepts ${finding}, which is no loss of this plan. \`lastro migrate assess\` lists the losses.`,
+          `plan.json accepts ${finding}, which is no finding that this plan can accept. \`lastro migrate validate\` names those.`,
       ),
     ...repeatedIn(findings).map(
       (finding) => `plan.json accepts ${finding} more than once. Only the first entry counts.`,
@@ -104,7 +106,10 @@ export const entryNotices = (plan: Plan, model: SourceModel): string[] => [
 ];
 
 /** @throws ExpectedError if entries of the plan's tables contradict each other, so that no row could be copied */
-export const requireConsistent = ({ tables }: Plan): void => {
+export const requireConsistent = (plan: Plan): void => {
+  const { tables } = plan;
+  requireNoParsedDates(plan);
+
   const repeated = [
     ...repeatedIn(tables.map(({ source }) => source)),
     ...repeatedIn(tables.map(({ target }) => target)),

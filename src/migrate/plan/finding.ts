@@ -17,6 +17,9 @@ export type Finding = {
   readonly advice: string;
 };
 
+/** A finding about a plan's values or keys. Nothing is signed until someone accepts `finding` in the plan. */
+export type Doubt = { readonly finding: string; readonly words: string };
+
 export const differs = (id: string, words: string, advice: string): Finding => ({
   id,
   kind: 'differs',

@@ -3,7 +3,7 @@ import { usEnglish } from '../tsql/language.ts';
 import { maxNameBytes, type Naming, storedName, targetName } from '../tsql/names.ts';
 import { targetType } from '../tsql/types.ts';
 import { cannotSearchCollated, failingSearches } from './collation-advice.ts';
-import { type Design, offsetText } from './design.ts';
+import { type Design, needsTimeZone, offsetText } from './design.ts';
 import { differs, type Finding, refused } from './finding.ts';
 import { languageDependents } from './language-dependents.ts';
 import type { SourceColumn, SourceModel } from './model.ts';
@@ -111,8 +111,8 @@ const collationFindings = (
       `case:${table.source}`,
       `Queries compare these columns case-sensitively in the target, unlike in the source: ${sensitive.join(', ')}`,
       cannotSearchCollated(version)
-        ? 'Compare them with lower() or ILIKE in the application'
-        : 'Plan with --collation all to keep them case-insensitive (LIKE on them then needs PostgreSQL 18)',
+        ? 'Compare them with lower() or ILIKE in the application, and accept this finding in plan.json'
+        : 'Plan with --collation all to keep them case-insensitive (LIKE on them then needs PostgreSQL 18), or accept this finding in plan.json',
     ),
   ];
 };
@@ -207,17 +207,14 @@ const languageFindings = ({ plan }: Design, model: SourceModel): Finding[] =>
     ),
   );
 
-const databaseFindings = (
-  { options, readsClock, tables }: Design,
-  { database, state }: SourceModel,
-): Finding[] => {
+const databaseFindings = (design: Design, { database, state }: SourceModel): Finding[] => {
   const findings: Finding[] = [];
-  if (readsClock && options.timeZone === undefined)
+  if (needsTimeZone(design))
     findings.push(
       differs(
         `time-zone:${database}`,
-        `Expressions that read the local time use the source's current offset, UTC${offsetText(state.utcOffset)}, all year`,
-        'Name the time zone of the source with --time-zone',
+        `Expressions read the local time, and the source's current offset, UTC${offsetText(state.utcOffset)}, may not hold all year`,
+        'Name the time zone of the source with --time-zone, which `plan` requires',
       ),
     );
   if (state.isReplica)
@@ -228,7 +225,7 @@ const databaseFindings = (
         'Run cutover against the primary',
       ),
     );
-  else if (!state.allowsSnapshots && tables.some(({ source }) => source.tracking === 'on'))
+  else if (!state.allowsSnapshots && design.tables.some(({ source }) => source.tracking === 'on'))
     findings.push(
       differs(
         `snapshot:${database}`,

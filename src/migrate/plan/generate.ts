@@ -1,7 +1,8 @@
 import { hash } from 'node:crypto';
 import { ExpectedError } from '../../platform/errors.ts';
 import { accessFindings, requireNone } from './access.ts';
-import type { Design } from './design.ts';
+import { requireNoParsedDates } from './conversions.ts';
+import { type Design, needsTimeZone, offsetText } from './design.ts';
 import { modelDocument } from './document.ts';
 import { entriesHash } from './entry-notices.ts';
 import type { SourceModel } from './model.ts';
@@ -21,7 +22,8 @@ export const planText = (plan: Plan): string => `${JSON.stringify(plan, null, 2)
 
 /**
  * Renders a design, and records in its plan what an update needs to tell edits from generated content.
- * @throws ExpectedError if the login sees no table, or only part of the catalog
+ * @throws ExpectedError if the login sees no table, or only part of the catalog, or if the design would have to guess a time
+ * zone or the order of a date
  */
 export const generatePlan = (
   design: Design,
@@ -36,6 +38,12 @@ export const generatePlan = (
     design.plan,
   );
   if (contents.tables.length === 0) throw new ExpectedError(`${model.database} has no tables`, 1);
+  requireNoParsedDates(design.plan);
+  if (needsTimeZone(design)) {
+    throw new ExpectedError(
+      `Expressions of ${model.database} read the local time, as GETDATE() does. Pass the time zone of its server, which is at UTC${offsetText(model.state.utcOffset)} now, such as --time-zone America/Sao_Paulo`,
+    );
+  }
 
   const files = {
     'model.md': modelDocument(design, model, routines),

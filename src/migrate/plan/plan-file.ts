@@ -172,3 +172,11 @@ export const readPlan = async (folder: string, notify?: (notice: string) => void
   const mistakes = error.issues.map(({ path: at, message }) => `  /${at.join('/')}: ${message}`);
   throw new ExpectedError(`${path} is not a valid migration plan:\n${mistakes.join('\n')}`);
 };
+
+/** The entry that accepts a finding: its own, or else the one for its whole kind, such as `cut:*`. */
+export const acceptanceOf = (
+  accepted: Plan['accepted'],
+  finding: string,
+): Plan['accepted'][number] | undefined =>
+  accepted.find((each) => each.finding === finding) ??
+  accepted.find((each) => each.finding === finding.replace(/:.*/s, ':*'));

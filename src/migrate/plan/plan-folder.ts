@@ -32,11 +32,15 @@ const namesIn = (folder: string, name: string): Promise<string[]> =>
     throw error;
   });
 
+/** Views sort numerically, so that `1000-…` runs after `990-…`. A check follows the other files that have its number. */
+const sortKeys: Readonly<Record<string, (file: string) => string>> = {
+  views: (file) => file.replace(/^\d+/, (digits) => digits.padStart(9, '0')),
+  transform: (file) => (isCheckFile({ path: file }) ? file.replace(/^\d*/, '$&\uffff') : file),
+};
+
 const sqlOf = async (folder: string, name: string): Promise<PlanSql[]> => {
   const names = await namesIn(folder, name);
-  // View files sort numerically, so that `1000-…` runs after `990-…`.
-  const order = (file: string): string =>
-    name === 'views' ? file.replace(/^\d+/, (digits) => digits.padStart(9, '0')) : file;
+  const order = sortKeys[name] ?? String;
   const files = names
     .filter((each) => each.endsWith('.sql'))
     .sort((one, other) => (order(one) < order(other) ? -1 : 1));
@@ -84,7 +88,8 @@ const pathsIn = async (folder: string, prefix: string, depth: number): Promise<s
 const isStray = (path: string): boolean => {
   const parts = path.split('/');
   const name = parts.at(-1) ?? '';
-  if (!/\.(p?g?sql|check)\b/i.test(name)) {
+  const isBackup = /(\.bak|\.orig|~)$/.test(name);
+  if (isBackup || !/\.(p?g?sql|check)\b/i.test(name)) {
     return false;
   }
   if (!runFolders.includes(parts[0] ?? '')) {

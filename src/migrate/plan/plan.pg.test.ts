@@ -34,11 +34,11 @@ const missing = ({ leftBehind = [] }: Certificate): string[] =>
 
 it('summarises similar findings, with the manual work first', async () => {
   const assessment = await fixture.assess({ keepCase: true });
-  const [manual, differs] = assessmentText(assessment).split('\n\n').slice(4);
+  const [manual, letterCase, differs] = assessmentText(assessment).split('\n\n').slice(4);
 
   expect(manual).toMatch(/^Manual work.*procedures \(6\): .* and 1 more/s);
   expect(manual).toContain('converting varchar(10) to date in `CAST(Dia AS date)`');
-  expect(differs).toContain('case (2): dbo.Loja, dbo.Pedido');
+  expect(letterCase).toContain('case (2): dbo.Loja, dbo.Pedido');
   expect(differs).toContain('index-name (2): dbo.Loja.IX_Nome, dbo.Pedido.IX_Nome');
   expect(assessmentText(assessment, { all: true }).match(/procedures:/g)).toHaveLength(6);
 });

@@ -23,13 +23,9 @@ it.each([
     try {
       const assessed = await migrate('assess');
       const planned = await migrate('plan', '--into', plan, '--name', 'p');
-      await migrate('run', plan);
-      const validated = await migrate('validate', plan);
 
-      const advice = [assessed, planned, validated].map(({ stdout }) =>
-        stdout.includes('LOCALE_PROVIDER icu'),
-      );
-      expect(advice).toEqual([isAdvised, isAdvised, isAdvised]);
+      const advice = [assessed, planned].map(({ stdout }) => stdout.includes('LOCALE_PROVIDER icu'));
+      expect(advice).toEqual([isAdvised, isAdvised]);
     } finally {
       await pool.query(`DROP DATABASE ${name} WITH (FORCE)`);
     }

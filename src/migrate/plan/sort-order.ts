@@ -3,11 +3,8 @@
 
 import type { Db } from '../../platform/postgres/pool.ts';
 import { ignoresCase } from '../tsql/collations.ts';
-import { quotedPath } from '../tsql/names.ts';
-import { isText } from '../tsql/types.ts';
 import { cannotSearchCollated } from './collation-advice.ts';
 import type { Design } from './design.ts';
-import type { Plan } from './plan-file.ts';
 
 export const codePointOrder =
   "Text outside keys sorts as the target database does. One that sorts by code point, as Lastro's own does, puts Zeca before ana";
@@ -26,27 +23,3 @@ export const usesDatabaseOrder = ({ tables, digits }: Design): boolean =>
 
 export const sortsByCodePoint = async (target: Db): Promise<boolean> =>
   (await target.query("SELECT WHERE 'Z'::text < 'a'")).rowCount === 1;
-
-/** Whether a migrated text column has the database's collation, and that one sorts by code point. */
-export const hasCodePointColumns = async (target: Db, { tables, options }: Plan): Promise<boolean> => {
-  // Only keys of digits have that collation then.
-  if (options?.collation === 'all' && options.digitKeys) {
-    return false;
-  }
-
-  const texts = tables.flatMap((table) =>
-    table.columns
-      .filter(
-        ({ source, type }) => isText(type) && !options?.digitKeys?.includes(`${table.source}.${source}`),
-      )
-      .map((column) => ({ path: quotedPath(table.target), name: column.target })),
-  );
-
-  const { rowCount } = await target.query(
-    `SELECT FROM unnest($1::text[], $2::text[]) AS planned (path, name)
-     JOIN pg_attribute ON attrelid = to_regclass(path) AND attname = name
-     WHERE attcollation = '"default"'::regcollation LIMIT 1`,
-    [texts.map(({ path }) => path), texts.map(({ name }) => name)],
-  );
-  return rowCount === 1 && sortsByCodePoint(target);
-};

@@ -14,7 +14,7 @@ export type Statement = {
   readonly references: readonly string[];
 };
 
-export const identifier = String.raw`(?:"(?:[^"]|"")+"|[\p{L}_][\p{L}\p{N}_$]*)`;
+const identifier = String.raw`(?:"(?:[^"]|"")+"|[\p{L}_][\p{L}\p{N}_$]*)`;
 
 const tokenPattern = new RegExp(
   [
@@ -118,7 +118,7 @@ export const itemsOf = (tokens: readonly string[], from: number): Item[] => {
   return items;
 };
 
-export const path = String.raw`${identifier}(?: \. ${identifier})?`;
+const path = String.raw`${identifier}(?: \. ${identifier})?`;
 const subject = `(?:if (?:not )?exists )?(?:only )?(?<subject>${path})`;
 
 const forms = [
@@ -159,37 +159,6 @@ export const describeStatement = (text: string): Statement => {
 
 export const statementsOf = (sql: string): Statement[] =>
   spansOf(sql).map(({ tokens }) => describeStatement(tokens.join(' ')));
-
-const leadingPath = new RegExp(`^${path}`, 'u');
-
-/** The keywords that begin a clause with a list. */
-const listKeyword = /^(select|from|by|set|returning|values|window)$/i;
-
-/** The names in a statement's text that may be tables that it reads. */
-export const tablesReadIn = (text: string): string[] => {
-  const tokens = spansOf(text).flatMap((span) => span.tokens);
-  const names: string[] = [];
-  // The current clause at each depth of parentheses.
-  const clauses = [''];
-
-  for (const [at, token] of tokens.entries()) {
-    if (token === '(') {
-      clauses.push(/^(from|join)$/i.test(tokens[at - 1] ?? '') ? 'from' : '');
-    } else if (token === ')') {
-      clauses.pop();
-    } else if (listKeyword.test(token)) {
-      clauses.splice(-1, 1, token.toLowerCase());
-    }
-
-    const continuesFrom = /^[,(]$/.test(token) && clauses.at(-1) === 'from';
-    if (continuesFrom || /^(from|join|table|only)$/i.test(token)) {
-      // A name of three parts begins with the database's.
-      const from = tokens[at + 2] === '.' && tokens[at + 4] === '.' ? at + 3 : at + 1;
-      names.push(...(leadingPath.exec(tokens.slice(from, from + 3).join(' '))?.slice(0, 1) ?? []));
-    }
-  }
-  return names;
-};
 
 /** The offset of the statement that has `index` others before it. */
 export const statementStart = (sql: string, index: number): number | undefined => spansOf(sql)[index]?.start;

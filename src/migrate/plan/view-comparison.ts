@@ -10,7 +10,7 @@ export const withComparison = (
   column: PlanColumn,
   { inexact = [] }: Partial<OutputColumn> = {},
 ): ViewColumn => {
-  if (inexact.includes('float')) return { ...column, compare: false };
+  if (inexact.includes('float') || inexact.includes('order')) return { ...column, compare: false };
   return inexact.includes('spelling') && familyOf(column.type) === 'text'
     ? { ...column, compare: 'ignoring-case' }
     : column;
@@ -24,7 +24,7 @@ export const staysExempt = (decision: Decision | undefined, columns: readonly Vi
 const reasons: Readonly<Record<Volatility, string>> = {
   clock: 'the clock',
   generates: 'random values',
-  order: 'an unspecified order',
+  order: 'the order of rows that tie',
   float: 'the last digits of a sum, average, EXP or LOG of floats',
   spelling: 'the spelling that a group returns',
 };
@@ -35,16 +35,20 @@ export const comparisonFinding = (
   volatility: ReadonlySet<Volatility>,
 ): Finding | undefined => {
   const finding = (words: string): Finding =>
-    differs(`view:${view}`, words, 'Review its translation in views/');
+    differs(
+      `view:${view}`,
+      words,
+      'Review its translation in views/. If `validate` finds a difference, accept this finding in plan.json',
+    );
   if (volatility.size > 0) {
     return finding(
-      `Its rows are not compared: they depend on ${[...volatility].map((each) => reasons[each]).join(' and on ')}`,
+      `Its rows may differ between the databases: they depend on ${[...volatility].map((each) => reasons[each]).join(' and on ')}`,
     );
   }
 
   const exempt = columns.filter(({ compare }) => compare === false).map(({ source }) => source);
   if (exempt.length === 0) return undefined;
   return finding(
-    `Its row count and other columns are compared, but not ${exempt.join(', ')}: the databases may differ in ${reasons.float}`,
+    `The values of ${exempt.join(', ')} may differ between the databases: they depend on ${reasons.float}, or on ${reasons.order}`,
   );
 };

@@ -117,16 +117,23 @@ describe.each(targetVersions)('translated views on PostgreSQL %i', (version) => 
       vPesado: 'SELECT Credito FROM dbo.vGrupo WHERE Peso > 0.3',
     };
 
-    return withProject(withViews(quotas, views), async ({ draft, run, validate, sql, read }) => {
+    return withProject(withViews(quotas, views), async ({ draft, review, run, validate, sql, read }) => {
       await draft();
+      await review(({ accepted }) => accepted.push({ finding: 'view:*', by: 'Clara', reason: 'floats' }));
       await run();
-      expect((await validate()).notProven?.slice(2)).toEqual([
-        'The rows of these views were not compared: dbo.vPesado.',
-        expect.stringMatching(
-          /only the row counts and other columns .*: dbo.vDobro.Dobro, dbo.vGrupo.Peso\.$/,
-        ),
-        expect.stringMatching(/equal except for case .*: dbo.vGrupo\.$/),
+
+      const { accepted = [], notProven } = await validate();
+      expect(
+        accepted
+          .filter(({ finding }) => finding.startsWith('view:'))
+          .map(({ finding, words }) => `${finding} ${words}`)
+          .sort(),
+      ).toEqual([
+        'view:dbo.vDobro These columns were not compared: Dobro.',
+        'view:dbo.vGrupo These columns were not compared: Peso.',
+        'view:dbo.vPesado Its rows were not compared.',
       ]);
+      expect(notProven?.at(-1)).toMatch(/equal except for case .*: dbo.vGrupo\.$/);
 
       await sql(
         (await read('views/010-vgrupo.sql')).replace('CREATE', 'CREATE OR REPLACE').replace('sum(', 'max('),

@@ -1,6 +1,7 @@
 // @module-tag slow
 import { expect, test } from 'vitest';
 import { withMigration } from '../../../test/services/builders/sqlserver.ts';
+import type { Certificate } from '../state/certificate.ts';
 
 const table = (name: string, ids: number[], identity = '1, 1') => `
   CREATE TABLE ${name} (Id int IDENTITY(${identity}) PRIMARY KEY, Nome varchar(9))
@@ -20,9 +21,14 @@ const script = `
   CREATE TABLE Nota (Id int PRIMARY KEY DEFAULT (NEXT VALUE FOR Numeros))
   INSERT Nota VALUES (1)`;
 
-test('the first insert into the target gets a free identity, and the certificate names later collisions', () =>
-  withMigration(script, async ({ move, target }) => {
-    const { notProven } = await move();
+test('the first insert into the target gets a free identity, and later collisions must be accepted', () =>
+  withMigration(script, async ({ move, review, migrate, plan, target }) => {
+    await expect(move()).rejects.toThrow('collision:p.lacuna.id');
+    await review(({ accepted }) =>
+      accepted.push({ finding: 'collision:*', by: 'Clara', reason: 'reserved' }),
+    );
+    const { notProven = [], accepted = [] } = (await migrate<{ certificate: Certificate }>('validate', plan))
+      .certificate;
 
     const expected = {
       explicita: 8,
@@ -37,7 +43,11 @@ test('the first insert into the target gets a free identity, and the certificate
       const { rows } = await target.pool.query(`INSERT INTO p.${name} DEFAULT VALUES RETURNING id`);
       expect(rows, name).toEqual([{ id }]);
     }
-    expect(notProven?.filter((sentence) => /identity|repeat/.test(sentence))).toEqual([
+    expect(
+      [...notProven, ...accepted.map(({ words }) => words)].filter((sentence) =>
+        /identity|repeat/.test(sentence),
+      ),
+    ).toEqual([
       "The identity of p.atrasada continues from 4, not from the source's 1, which a row already has.",
       expect.stringContaining('p.lacuna will repeat the existing id 900: its next value is 2'),
       expect.stringContaining('p.nota will repeat the existing id 1: its next value is 1'),

@@ -1,8 +1,9 @@
 import type { Pool } from 'pg';
 import { type Changes, textOfRows } from '../copy/changed-rows.ts';
 import { addLosses } from '../copy/source-text.ts';
+import { rootOf } from '../copy/stage.ts';
 import { textOf } from '../copy/target-text.ts';
-import { isUnevaluated, type Plan, type PlanTable, type PlanView } from '../plan/plan-file.ts';
+import { acceptanceOf, isUnevaluated, type Plan, type PlanTable, type PlanView } from '../plan/plan-file.ts';
 import { retryDeadlocks } from '../sqlserver/errors.ts';
 import { type LossesByColumn, type StagedRange, sizeOf, type TableJournal } from '../state/journal.ts';
 import { printedColumns } from '../state/key-position.ts';
@@ -10,7 +11,7 @@ import { quotedPath } from '../tsql/names.ts';
 import { type ControlTotalDifference, type ControlTotals, compareControlTotals } from './control-totals.ts';
 import { type Difference, findDifferences } from './differences.ts';
 import { allRows, changedRows, type Rows } from './rows.ts';
-import { type BytesProof, compareBytes, rootOf, type Sides } from './tables.ts';
+import { type BytesProof, compareBytes, type Sides } from './tables.ts';
 import { type ComputedProof, compareView, computedView } from './views.ts';
 
 // The comparison shared by `validate` and `cutover`. `cutover` runs it in full while the source is in use,
@@ -187,21 +188,32 @@ const finish = async (deps: Sides, { evidence, sides }: Started): Promise<TableE
   };
 };
 
+/** A view with all its exemptions removed. It may well be equal, and then nobody need accept anything. */
+const unexempted = ({ compare: _, ...view }: PlanView): PlanView => ({
+  ...view,
+  columns: view.columns.map((column) =>
+    column.compare === false ? { ...column, compare: undefined } : column,
+  ),
+});
+
 /**
- * Returns the views to compare. A view that needs manual translation is included once it exists in the
- * target.
+ * Returns the views to compare. A view that needs manual translation is included once it exists in the target. `mayDiffer` is
+ * set if nobody has accepted its exemptions, so that it is compared in full.
  */
-const comparedViews = async (target: Pool, { views }: Plan): Promise<PlanView[]> => {
+const comparedViews = async (target: Pool, { views, accepted }: Plan) => {
   const { rows } = await target.query<{ name: string }>(
     'SELECT name FROM unnest($1::text[]) AS name WHERE to_regclass(name) IS NULL',
     [views.filter(({ manual }) => manual).map((view) => quotedPath(view.target))],
   );
-  return views.filter(
-    (view) =>
-      view.compare !== false &&
-      !isUnevaluated(view) &&
-      !rows.some(({ name }) => name === quotedPath(view.target)),
-  );
+
+  return views
+    .filter((view) => !isUnevaluated(view) && !rows.some(({ name }) => name === quotedPath(view.target)))
+    .map((view) => {
+      const isExempt = [view, ...view.columns].some(({ compare }) => compare === false);
+      const mayDiffer = isExempt && !acceptanceOf(accepted, `view:${view.source}`);
+      return { view: mayDiffer ? unexempted(view) : view, mayDiffer };
+    })
+    .filter(({ view }) => view.compare !== false);
 };
 
 /**
@@ -223,12 +235,14 @@ export const gatherEvidence = async (
     started.push(await start(sides, table, journal.get(table.source), earlier));
   const hasChanged = started.some(({ evidence }, at) => evidence.root !== earlier?.evidence.tables[at]?.root);
   const [views, earlierViews]: [ComputedProof[], string[]] = [[], []];
-  for (const view of await comparedViews(sides.target, plan)) {
+  for (const { view, mayDiffer } of await comparedViews(sides.target, plan)) {
     const proven = earlier?.evidence.views.find(
       ({ source, difference }) => source === view.source && difference === null,
     );
     if (proven && hasChanged) earlierViews.push(view.source);
-    views.push(proven ?? (await compareView(sides.server, sides.target, view)));
+    views.push(
+      proven ?? { ...(await compareView(sides.server, sides.target, view)), ...(mayDiffer && { mayDiffer }) },
+    );
   }
   const tables: TableEvidence[] = [];
   for (const each of started) tables.push(await finish(sides, each));

@@ -3,23 +3,27 @@ import { runOrigin } from '../../platform/jobs/runs.ts';
 import type { SigningKeys } from '../../platform/security/signing-keys.ts';
 import { newId } from '../../shared/ids.ts';
 import type { Counters } from '../copy/counters.ts';
-import type { MigrateDeps } from '../copy/deps.ts';
+import type { MigrateDeps, MigrateRequest } from '../copy/deps.ts';
 import { countLosses } from '../losses.ts';
 import { byName, type SourceModel } from '../plan/model.ts';
-import { isUnevaluated, type Plan } from '../plan/plan-file.ts';
+import type { Plan } from '../plan/plan-file.ts';
 import { sourceName } from '../sqlserver/address.ts';
 import { type Certificate, signCertificate } from '../state/certificate.ts';
 import { sizeOf } from '../state/journal.ts';
 import { usEnglish } from '../tsql/language.ts';
 import { collisionsOf } from './collisions.ts';
+import { acceptedDoubts, planDoubts } from './doubts.ts';
 import type { Evidence } from './evidence.ts';
-import { type LeftBehind, leftBehindOf } from './left-behind.ts';
+import { leftBehindOf } from './left-behind.ts';
 import { constraintsOf, identitiesOf, sequencesOf } from './target-facts.ts';
 import type { TransformationProof } from './transformation.ts';
 
 export type ValidateDeps = MigrateDeps & { readonly keys: SigningKeys };
 
-export type Proven = { readonly certificate: Certificate; readonly jws: string };
+export type Signed = { readonly certificate: Certificate; readonly jws: string };
+
+/** `remarks` are those of the certificate's `notProven` that concern this plan, and not every migration. */
+export type Proven = Signed & { readonly remarks: readonly string[] };
 
 /**
  * The period in which writes to the source were stopped. `readOnly` is true if the database itself was
@@ -28,14 +32,11 @@ export type Proven = { readonly certificate: Certificate; readonly jws: string }
 export type Freeze = { readonly from: Date; readonly readOnly: boolean; readonly isRehearsal?: boolean };
 
 type Facts = {
-  readonly plan: Plan;
+  readonly request: MigrateRequest;
   readonly model: SourceModel;
   readonly evidence: Evidence;
   readonly transformed: TransformationProof;
-  /** How the target differs from a fresh one; see `planDifferences`. */
-  readonly differences: readonly string[];
   readonly counters: Counters;
-  readonly languageNotices: readonly string[];
   readonly freeze?: Freeze;
 };
 
@@ -54,36 +55,36 @@ export const acceptedLosses = (plan: Plan, { tables }: Evidence): Certificate['l
     },
   );
 
-const notProvenOf = (
-  { plan, model, evidence, freeze }: Facts,
-  leftBehind: readonly LeftBehind[],
-): string[] => {
+/** The limits of every certificate of its kind. */
+const generalLimits = ({ request: { plan }, model, transformed, freeze }: Facts): string[] => {
   const tables = byName(model.tables);
-  const views = byName(model.views);
-  const listed = (words: string, names: readonly string[]): string[] =>
-    names.length > 0 ? [`${words}: ${names.join(', ')}.`] : [];
-  const sources = (items: readonly { source: string }[]): string[] => items.map(({ source }) => source);
   const hasExpressions = plan.tables.some(({ source }) => {
     const { checks = [], columns = [] } = tables.get(source) ?? {};
     return checks.length > 0 || columns.some((column) => column.default !== null || column.computed !== null);
   });
-  const exemptColumns = plan.views
-    .filter((view) => evidence.views.some(({ source }) => source === view.source))
-    .flatMap((view) => {
-      const compared = view.columns.filter(({ compare }) => compare !== false).map(({ source }) => source);
-      const exempt = view.columns.filter(({ compare }) => compare === false).map(({ source }) => source);
-      // A column that was deleted from the plan's entry is still in the view.
-      const unplanned = views.get(view.source)?.columns.filter(({ name }) => !compared.includes(name)) ?? [];
-
-      return [...new Set([...exempt, ...unplanned.map(({ name }) => name)])].map(
-        (name) => `${view.source}.${name}`,
-      );
-    });
 
   return [
     ...(freeze
       ? []
       : ['The source was not frozen: each table was equal when it was read, and may have changed since.']),
+    ...(hasExpressions || plan.views.length > 0
+      ? ['Defaults, checks, computed columns and views are not proven to behave the same for future rows.']
+      : []),
+    ...(transformed.transformation?.files.length
+      ? ['Transformed tables are not compared with the source: only the checks prove their meaning.']
+      : []),
+  ];
+};
+
+const remarksOf = ({ request: { plan }, model, evidence, transformed, freeze }: Facts): string[] => {
+  const tables = byName(model.tables);
+  const listed = (words: string, names: readonly string[]): string[] =>
+    names.length > 0 ? [`${words}: ${names.join(', ')}.`] : [];
+  const sources = (items: readonly { source: string }[]): string[] => items.map(({ source }) => source);
+  const { files = [], checks = [] } = transformed.transformation ?? {};
+
+  return [
+    ...(model.caveats ?? []),
     ...(freeze?.isRehearsal
       ? ['This was a rehearsal: the source was thawed afterwards, and nothing was switched.']
       : []),
@@ -91,26 +92,16 @@ const notProvenOf = (
       ? ['The source database was not read-only: a write after the last check of its table is not ruled out.']
       : []),
     ...(model.state.isReplica ? ['The source is a replica: its primary was not compared.'] : []),
-    ...(hasExpressions || plan.views.length > 0
-      ? ['Defaults, checks, computed columns and views are not proven to behave the same for future rows.']
+    ...(files.length > 0 && checks.length === 0
+      ? ['transform/ has no check, so nothing proves that its rows are right.']
       : []),
     ...listed(
-      'The rows of these views were not compared',
-      sources(plan.views.filter(({ compare }) => compare === false)),
-    ),
-    ...listed(
-      'These columns were not compared, only the row counts and other columns of their views',
-      exemptColumns,
+      'These tables of ddl/ keep their rows from run to run, so a new target may get other rows in them, and in the tables that are built from them',
+      transformed.lasting,
     ),
     ...listed(
       'These views are equal except for case or accents, because each database chooses how to spell a group',
       sources(evidence.views.filter(({ ignoresCase }) => ignoresCase)),
-    ),
-    ...listed(
-      'These views were written by hand, and not compared because the stand-in cannot compute their rows',
-      sources(plan.views.filter(isUnevaluated)).filter(
-        (view) => !leftBehind.some(({ name }) => name === view),
-      ),
     ),
     ...listed(
       'These views were copied as tables, which follow no later change and have no way back',
@@ -129,16 +120,39 @@ const notProvenOf = (
 };
 
 /**
+ * Returns what a certificate would list as left behind and as accepted.
+ * @throws ExpectedError for a loss or a doubt that the plan has not accepted
+ */
+export const requireAccepted = async (
+  { target }: MigrateDeps,
+  { request, model, evidence, transformed, counters }: Facts,
+) => {
+  const { plan } = request;
+  const losses = acceptedLosses(plan, evidence);
+  const leftBehind = await leftBehindOf(target, plan, model);
+  const collisions = await collisionsOf(target, plan, counters);
+
+  const doubts = [
+    ...(await planDoubts(target, request, model, leftBehind)),
+    ...collisions.doubts,
+    ...transformed.doubts,
+  ];
+  return { losses, leftBehind, accepted: acceptedDoubts(plan, doubts), remarks: collisions.remarks };
+};
+
+/**
  * Issues and signs a certificate for a comparison that found no differences.
- * @throws ExpectedError for a data loss that the plan has not accepted
+ * @throws ExpectedError for a loss or a doubt that the plan has not accepted
  */
 export const issueCertificate = async (deps: ValidateDeps, facts: Facts): Promise<Proven> => {
-  const { plan, model, evidence, transformed, freeze } = facts;
+  const { request, model, evidence, transformed, freeze } = facts;
+  const { plan } = request;
   // Reads the clock before any slow step, because the certificate says that the source was frozen until this
   // time, and nothing later has been verified.
   const now = deps.clock();
   const { rows } = await deps.target.query<{ version: string }>('SELECT version()');
-  const leftBehind = await leftBehindOf(deps.target, plan, model);
+  const { losses, leftBehind, accepted, ...ofCounters } = await requireAccepted(deps, facts);
+  const remarks = [...ofCounters.remarks, ...remarksOf(facts)];
 
   const certificate: Certificate = {
     certificateId: newId('cert', now),
@@ -165,23 +179,17 @@ export const issueCertificate = async (deps: ValidateDeps, facts: Facts): Promis
     computed: [...evidence.tables.flatMap(({ computed }) => computed ?? []), ...evidence.views].map(
       ({ source, target, rows, sha256 }) => ({ source, target, rows, sha256 }),
     ),
-    losses: acceptedLosses(plan, evidence),
+    losses,
+    ...(accepted.length > 0 && { accepted }),
     constraints: await constraintsOf(deps.target, plan),
     identities: await identitiesOf(deps.target, plan),
     sequences: await sequencesOf(deps.target, plan),
     leftBehind,
-    notProven: [
-      ...(model.caveats ?? []),
-      ...facts.languageNotices,
-      ...(await collisionsOf(deps.target, plan, facts.counters)),
-      ...notProvenOf(facts, leftBehind),
-      ...facts.differences,
-      ...transformed.notProven,
-    ],
+    notProven: [...generalLimits(facts), ...remarks],
     ...(transformed.transformation && { transformation: transformed.transformation }),
     freeze: freeze
       ? { from: freeze.from.toISOString(), to: now.toISOString(), readOnly: freeze.readOnly }
       : null,
   };
-  return { certificate, jws: await signCertificate(deps.keys, certificate) };
+  return { certificate, jws: await signCertificate(deps.keys, certificate), remarks };
 };

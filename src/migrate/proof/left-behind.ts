@@ -1,14 +1,21 @@
 import type { Pool } from 'pg';
+import { unplannedTables } from '../plan/drift.ts';
 import { otherItems } from '../plan/finding.ts';
 import { nameOf, type SourceColumn, type SourceModel, type SourceTable } from '../plan/model.ts';
 import type { Plan, PlanTable } from '../plan/plan-file.ts';
+import { matchesAny } from '../plan/selection.ts';
 import { withoutMarker } from '../state/objects.ts';
 import { maxNameBytes, quotedPath, storedName } from '../tsql/names.ts';
 
 // The objects that were not migrated are found by comparing the source and target catalogs, because a plan's
 // SQL files may have been edited since it was drafted.
 
-export type LeftBehind = { readonly kind: string; readonly name: string };
+export type LeftBehind = {
+  readonly kind: string;
+  readonly name: string;
+  /** Set for a table or view that someone left out of the plan. */
+  readonly isExcluded?: boolean;
+};
 
 type TargetTable = {
   readonly columns: readonly { name: string; hasDefault: boolean; isGenerated: boolean }[];
@@ -131,9 +138,19 @@ export const leftBehindOf = async (pool: Pool, plan: Plan, model: SourceModel): 
   const others = otherItems(model.others).filter(
     ({ kind, name }) => kind !== 'description' || !commented?.has(name),
   );
+
+  const forgotten = unplannedTables(plan, model);
+  const excludedViews = model.views.filter(
+    (view) => matchesAny(view, plan.options?.exclude) || plan.generated?.objects[nameOf(view)],
+  );
+  const excluded = [...model.tables, ...excludedViews]
+    .map(nameOf)
+    .filter((name) => !forgotten.includes(name) && !planned.some(({ source }) => source === name));
+  const marked = (item: LeftBehind): LeftBehind =>
+    /^(table|view)$/.test(item.kind) && excluded.includes(item.name) ? { ...item, isExcluded: true } : item;
+
   return [
-    ...found,
-    ...absent('view', model.views.map(nameOf)),
+    ...[...found, ...absent('view', model.views.map(nameOf))].map(marked),
     ...absent('sequence', model.sequences.map(nameOf)),
     ...others.map(({ kind, name }) => ({ kind, name })),
   ];

@@ -1,4 +1,3 @@
-import { hash } from 'node:crypto';
 import type { Pool } from 'pg';
 import { mapSettled } from '../../platform/concurrency.ts';
 import type { Store } from '../../platform/store/store.ts';
@@ -14,19 +13,6 @@ import { hashRows } from '../text/rows-hash.ts';
 import { type Difference, findDifferences, findUnmatchedRows } from './differences.ts';
 
 export type Sides = { readonly server: SqlServer; readonly target: Pool; readonly store: Store };
-
-/**
- * SHA-256 of the hashes of the table's ranges in order, each over the range's rows as COPY text. For a table without a key,
- * the hash of its rows in any order.
- */
-export const rootOf = async (
-  store: Store,
-  table: PlanTable,
-  ranges: readonly StagedRange[],
-): Promise<string> =>
-  table.key.length > 0
-    ? hash('sha256', ranges.map(({ sha256 }) => sha256).join('\n'), 'hex')
-    : (await hashRows(stagedText(store, ...ranges))).sha256;
 
 export type BytesProof = {
   /** Indexes of the key ranges that differ from the staged copy, for the source and for the target. */

@@ -1,66 +1,85 @@
 import { isDeepStrictEqual } from 'node:util';
 import { ExpectedError } from '../../platform/errors.ts';
-import type { MigrateDeps, MigrateRequest } from '../copy/deps.ts';
-import { hashFiles } from '../copy/transform.ts';
-import { changedTables } from '../copy/transformed-tables.ts';
-import type { Transformation, TransformedTable } from '../state/certificate.ts';
-import { buildOf, commitText, differenceNotices, readOutcome } from '../state/transformation.ts';
+import type { Db } from '../../platform/postgres/pool.ts';
+import type { MigrateRequest } from '../copy/deps.ts';
+import { readDefinitions } from '../copy/transform/definitions.ts';
+import { changedTables } from '../copy/transform/hashes.ts';
+import { transformedObjects } from '../copy/transform/objects.ts';
+import { hashFiles } from '../copy/transform/transform.ts';
+import type { Doubt } from '../plan/finding.ts';
+import type { Transformation } from '../state/certificate.ts';
+import { type Build, type Outcome, readOutcome } from '../state/transformation.ts';
 
 /** What a certificate says about the files of transform/. */
 export type TransformationProof = {
   readonly transformation?: Transformation;
-  readonly notProven: readonly string[];
-  /** The tables that it created and that have changed since, for which `requireEqual` refuses a certificate. */
-  readonly altered?: string;
+  /** The tables of ddl/ that the files wrote. */
+  readonly lasting: readonly string[];
+  readonly doubts: readonly Doubt[];
+  /** The objects that have changed since, for which `requireEqual` refuses a certificate. */
+  readonly altered?: string | undefined;
 };
 
-const unrecorded =
-  'An earlier release ran this migration last, so it is not known whether transform/ succeeded, or what it wrote. `lastro migrate run` records that.';
+const unsigned = (reason: string): ExpectedError =>
+  new ExpectedError(`${reason}. Nothing was signed. Run \`lastro migrate run\` first`, 1);
 
-const namesOf = (tables: readonly TransformedTable[]): string => tables.map(({ name }) => name).join(', ');
+/** The objects that were dropped, renamed or altered since the files created them. */
+const redefined = async (db: Db, request: MigrateRequest, { definitions = {} }: Build): Promise<string[]> => {
+  const present = await readDefinitions(db, request.plan.name, await transformedObjects(db, request));
+  const facts = new Map(present.map((each) => [each.identity, each.facts]));
+
+  return Object.keys(definitions).filter((name) => !isDeepStrictEqual(facts.get(name), definitions[name]));
+};
 
 /**
- * Checks the last transformation. With `isFresh`, this command has just hashed its tables, and they are not read again.
- * @throws ExpectedError if it did not succeed
+ * Returns the outcome of the present files, or undefined if there are none.
+ * @throws ExpectedError if they have not run to their end on the present copy
+ */
+export const requireTransformed = async (db: Db, request: MigrateRequest): Promise<Outcome | undefined> => {
+  const outcome = await readOutcome(db, request.plan.name);
+  if (!outcome && request.files.transform.length === 0) {
+    return undefined;
+  }
+
+  if (outcome?.state === 'failed') {
+    throw unsigned(`The last transformation failed${outcome.failedFile ? ` in ${outcome.failedFile}` : ''}`);
+  }
+  if (outcome?.state !== 'done') {
+    throw unsigned('transform/ has not run on the present copy');
+  }
+
+  const { files, checks } = outcome;
+  if (!isDeepStrictEqual({ files, checks }, hashFiles(request.files.transform))) {
+    throw unsigned('transform/ was edited after the last run');
+  }
+  return files.length + checks.length > 0 ? outcome : undefined;
+};
+
+/**
+ * Checks that the present files ran, and that their objects are as they left them. With `isFresh`, this command has just
+ * hashed those tables, so it only looks for rows that were written or deleted since.
+ * @throws ExpectedError; see `requireTransformed`
  */
 export const proveTransformation = async (
-  { target, notify }: MigrateDeps,
+  db: Db,
   request: MigrateRequest,
   { isFresh = false } = {},
 ): Promise<TransformationProof> => {
-  const outcome = await readOutcome(target, request.plan.name);
-  if (!outcome) return { notProven: request.files.transform.length > 0 ? [unrecorded] : [] };
-
-  const { state, failedFile, files, checks, tables, otherTables } = outcome;
-  if (state !== 'done') {
-    const cause = state === 'due' ? 'did not finish' : `failed${failedFile ? ` in ${failedFile}` : ''}`;
-    throw new ExpectedError(
-      `The last transformation ${cause}. Nothing was signed. \`lastro migrate run\` repeats it, or shows why it fails`,
-      1,
-    );
+  const outcome = await requireTransformed(db, request);
+  if (!outcome) {
+    return { lasting: [], doubts: [] };
   }
 
-  const changed = isFresh ? [] : await changedTables(target, tables);
-  if (changed.length > 0) return { altered: namesOf(changed), notProven: [] };
+  const { files, checks, built } = outcome;
+  const otherTables = [...built.filled, ...built.lasting];
+  const hashed = [...built.created, ...otherTables, ...built.extended];
+  const changed = await changedTables(db, hashed, isFresh ? built.xid : undefined);
+  const altered = new Set([...changed.map(({ name }) => name), ...(await redefined(db, request, built))]);
 
-  const notices = outcome.committingFile ? [commitText(outcome.committingFile)] : [];
-  notices.push(...differenceNotices(buildOf(outcome)));
-  const changedOthers = isFresh ? [] : await changedTables(target, otherTables);
-  if (changedOthers.length > 0) {
-    notices.push(
-      `${namesOf(changedOthers)}, which the transformation wrote but did not create, changed afterwards.`,
-    );
-  }
-  if (!isDeepStrictEqual({ files, checks }, hashFiles(request.files.transform))) {
-    notices.push('transform/ was edited after the last run, and those edits have not run.');
-  }
-  for (const notice of notices) notify?.(notice);
-
-  if (files.length + checks.length === 0) return { notProven: notices };
-
-  const meaning = `Transformed tables are not compared with the source: only the checks prove their meaning${checks.length > 0 ? '' : ', and there are none'}.`;
   return {
-    transformation: { files, checks, tables, otherTables },
-    notProven: [...(files.length > 0 ? [meaning] : []), ...notices],
+    transformation: { files, checks, tables: [...built.created], otherTables },
+    lasting: built.lasting.map(({ name }) => name),
+    doubts: built.doubts,
+    altered: [...altered].join(', ') || undefined,
   };
 };

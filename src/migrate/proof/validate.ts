@@ -1,45 +1,46 @@
 import { ExpectedError } from '../../platform/errors.ts';
-import type { Db, Tx } from '../../platform/postgres/pool.ts';
+import type { Tx } from '../../platform/postgres/pool.ts';
 import { countChanges } from '../copy/changes.ts';
 import { readCounters } from '../copy/counters.ts';
 import type { MigrateDeps, MigrateRequest } from '../copy/deps.ts';
-import { droppedPartNotices } from '../copy/dropped-parts.ts';
+import { missingParts } from '../copy/dropped-parts.ts';
 import { advance, type LeasedMigration, withMigrationLease } from '../copy/lease.ts';
 import { restageDamaged } from '../copy/restage.ts';
 import { readPlannedModel } from '../copy/run.ts';
-import { languageNotices, withPlanSession } from '../copy/session.ts';
+import { requireLanguage, withPlanSession } from '../copy/session.ts';
 import { markForReload, unfinished } from '../copy/target.ts';
 import { driftNotices } from '../plan/drift.ts';
 import { requireConsistent, unappliedEntries } from '../plan/entry-notices.ts';
 import type { Plan } from '../plan/plan-file.ts';
-import { isUpdated } from '../plan/plan-file.ts';
 import type { SqlServer } from '../sqlserver/connection.ts';
 import { changedFiles, unappliedText } from '../state/applied.ts';
 import { changeJournal, readJournal, recordStage, recordTrackingVersion } from '../state/journal.ts';
-import { requireTables } from '../state/objects.ts';
+import { missingTables, requireTables } from '../state/objects.ts';
 import { withRealTypes } from '../state/real-types.ts';
-import { type Overwrite, overwriteText, readOutcome } from '../state/transformation.ts';
 import { type Earlier, type Evidence, gatherEvidence, type Mismatches, mismatchesIn } from './evidence.ts';
-import { issueCertificate, type Proven, type ValidateDeps } from './issue.ts';
-import { proveTransformation, type TransformationProof } from './transformation.ts';
+import { issueCertificate, type Proven, type Signed, type ValidateDeps } from './issue.ts';
+import { proveTransformation, requireTransformed, type TransformationProof } from './transformation.ts';
 
-const transformAgain = 'Save any rows that you need, then `lastro migrate run` transforms again';
+const transformAgain = '`lastro migrate run` builds the model again, or says what that would lose';
 
 /** Source and target are not equal: nothing was signed. */
 export class UnequalError extends ExpectedError {
   readonly found: Mismatches;
 
-  constructor(found: Mismatches, overwrites: readonly Overwrite[] = [], altered?: string) {
+  constructor(found: Mismatches, altered?: string) {
     const [first] = [
       ...found.values.map(({ table }) => table),
       ...found.computed.map(({ source }) => source),
       ...found.witnesses.map(({ table }) => table),
     ];
-    const causes = overwrites.filter(({ source }) =>
-      found.values.some(({ table, side }) => table === source && side === 'target'),
-    );
     const repair = found.values.length > 0 ? ' `lastro migrate run` copies the rows that differ again.' : '';
-    const advice = causes.map((cause) => ` ${overwriteText(cause)}.`).join('') || repair;
+    const exemptions = found.computed
+      .filter(({ mayDiffer }) => mayDiffer)
+      .map(
+        ({ source }) =>
+          ` plan.json says that values of ${source} may rightly differ. To leave them uncompared, accept the finding view:${source} there.`,
+      );
+    const advice = repair + exemptions.join('');
     const also =
       altered === undefined ? '' : ` ${altered} changed after the transformation too. ${transformAgain}.`;
 
@@ -109,53 +110,56 @@ export const requireEqual = async (
     if (differing.source.length > 0 && !(await countChanges(server, table, version)))
       await recordTrackingVersion(journal, table, null);
   }
-  throw new UnequalError(unequal, (await readOutcome(target.pool, target.migration))?.overwrites, altered);
+  throw new UnequalError(unequal, altered);
 };
 
-/**
- * @throws ExpectedError if a SQL file of the plan has not run on the target, or a dropped constraint has not
- * been restored
- */
-export const requireFinished = async (
+/** @throws ExpectedError if plan.json, or a file of ddl/ or views/, has edits that the target lacks */
+export const requireApplied = async (
   { target }: LeasedMigration,
   { plan, files }: Pick<MigrateRequest, 'plan' | 'files'>,
 ): Promise<void> => {
-  const [changed] = isUpdated(plan)
-    ? await changedFiles(target.pool, plan.name, [...files.before, ...files.after])
-    : [];
-  if (changed !== undefined)
-    throw new ExpectedError(
-      `The target has an earlier version of ${changed}. Run \`lastro migrate run\` first`,
-      1,
-    );
-
-  const [missing] = await unfinished(
-    target,
-    files.after.map(({ path }) => path),
-  );
-  if (missing !== undefined)
-    throw new ExpectedError(
-      `The target lacks ${missing}. \`lastro migrate run\` creates it, or shows why it cannot`,
-      1,
-    );
+  const changed = await changedFiles(target.pool, plan.name, [...files.before, ...files.after]);
+  const [reason] = [...unappliedEntries(plan), ...changed.map((path) => unappliedText(path, plan))];
+  if (reason !== undefined) {
+    throw new ExpectedError(`Nothing was signed. ${reason}`, 1);
+  }
 };
 
-/** Says how the target differs from a fresh one with the same plan, apart from its rows and its transformation. */
-export const planDifferences = async (db: Db, request: MigrateRequest): Promise<string[]> => {
+/**
+ * Checks that the target has everything that the plan's files create. If not, it still shows the rows that differ, such as those
+ * that another tool copied wrongly, because the next run replaces them.
+ * @throws UnequalError
+ * @throws ExpectedError
+ */
+const requireFinished = async (
+  deps: MigrateDeps,
+  held: LeasedMigration,
+  request: MigrateRequest,
+  server: SqlServer,
+): Promise<void> => {
   const { plan, files } = request;
-  const changed = await changedFiles(db, plan.name, [...files.before, ...files.after]);
-  return [
-    ...unappliedEntries(plan),
-    ...changed.map(unappliedText),
-    ...(await droppedPartNotices(db, request)),
-  ];
+  const paths = [...files.before, ...files.after].map(({ path }) => path);
+  const waiting = await unfinished(held.target, paths);
+  const [missing] = waiting.length > 0 ? waiting : await missingParts(deps.target, request);
+  if (missing === undefined) {
+    return requireTables(deps.target, plan);
+  }
+
+  if ((await missingTables(deps.target, plan)).length === 0) {
+    await requireTables(deps.target, plan);
+    await requireEqual(held, server, await examine(deps, held, { server, plan: { ...plan, views: [] } }));
+  }
+  throw new ExpectedError(
+    `The target lacks ${missing}. \`lastro migrate run\` creates it, or shows why it cannot`,
+    1,
+  );
 };
 
 /**
  * Stores a certificate that source and target are equal, in the transaction that records the resulting phase
  * of the migration.
  */
-export const storeCertificate = async (tx: Tx, { certificate, jws }: Proven): Promise<void> => {
+export const storeCertificate = async (tx: Tx, { certificate, jws }: Signed): Promise<void> => {
   const { certificateId, migration, issuedAt } = certificate;
   await recordStage(tx, migration, 'proof', 'to');
   await tx.query('INSERT INTO migration_certificates VALUES ($1, $2, $3, $4) ON CONFLICT DO NOTHING', [
@@ -171,28 +175,24 @@ export const validateMigration = (deps: ValidateDeps, request: MigrateRequest): 
   withMigrationLease(deps, request, 'validate', async (held) => {
     const { plan } = request;
     requireConsistent(plan);
-    await requireFinished(held, request);
-    await requireTables(deps.target, plan);
+    await requireApplied(held, request);
+
     const proven = await withPlanSession(deps, plan, held.run.signal, async (server) => {
       const model = await readPlannedModel(server, plan);
-      const ofLanguage = await languageNotices(deps.source, plan, model);
-      const differences = await planDifferences(deps.target, request);
-      for (const notice of new Set([...driftNotices(request, model), ...ofLanguage, ...differences])) {
+      await requireLanguage(deps.source, plan, model);
+      await requireFinished(deps, held, request, server);
+      for (const notice of driftNotices(request, model)) {
         deps.notify?.(notice);
       }
 
-      const transformed = await proveTransformation(deps, request);
+      // The comparison may take hours, so the transformation is checked before it, and again after it.
+      await requireTransformed(deps.target, request);
       const evidence = await examine(deps, held, { server, plan });
+      const transformed = await proveTransformation(deps.target, request);
       await requireEqual(held, server, evidence, transformed);
-      return issueCertificate(deps, {
-        plan,
-        model,
-        evidence,
-        transformed,
-        differences,
-        languageNotices: ofLanguage,
-        counters: await readCounters(server, model),
-      });
+
+      const counters = await readCounters(server, model);
+      return issueCertificate(deps, { request, model, evidence, transformed, counters });
     });
     await advance(held, 'prove', { also: (tx) => storeCertificate(tx, proven) });
     return proven;

@@ -23,6 +23,8 @@ export type ComputedProof = {
   readonly sha256: string;
   /** Whether the rows are equal only if the case and accents of some columns are ignored. */
   readonly ignoresCase?: true;
+  /** Whether the plan exempts the view or a column of it, but nobody has accepted that. */
+  readonly mayDiffer?: true;
   /** Description of the difference; null if the rows are equal. */
   readonly difference: string | null;
 };

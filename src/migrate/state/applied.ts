@@ -1,5 +1,6 @@
 import { hash } from 'node:crypto';
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
+import { isUpdated, type Plan } from '../plan/plan-file.ts';
 import { isViewFile, type PlanSql } from '../plan/plan-folder.ts';
 
 // The target records which SQL is in effect: the `files` that ran, their `texts`, and the statements that an update
@@ -38,5 +39,5 @@ export const changedFiles = async (
 };
 
 /** Says that the target has another version of one of `changedFiles`. */
-export const unappliedText = (path: string): string =>
-  `${path} was edited or removed after the last run, and the target has its earlier version.${isViewFile(path) ? '' : ' After `lastro migrate plan --update`, a run applies that.'}`;
+export const unappliedText = (path: string, plan: Plan): string =>
+  `${path} was edited or removed after the last run, and the target has its earlier version.${isViewFile(path) || isUpdated(plan) ? ' `lastro migrate run` applies that.' : ' After `lastro migrate plan --update`, a run applies that.'}`;

@@ -85,7 +85,13 @@ const certificateShape = z.object({
   // The optional fields are missing in certificates of version 0.2 and earlier.
   sequences: z.array(z.object({ source: z.string(), target: z.string(), next: z.string() })).optional(),
   /** Objects of the source without a counterpart in the target. */
-  leftBehind: z.array(z.object({ kind: z.string(), name: z.string() })).optional(),
+  leftBehind: z
+    .array(z.object({ kind: z.string(), name: z.string(), isExcluded: z.boolean().optional() }))
+    .optional(),
+  /** The doubts about values and keys that someone accepted. Missing if there are none, and up to release 0.11.0. */
+  accepted: z
+    .array(z.object({ finding: z.string(), words: z.string(), acceptedBy: z.string(), reason: z.string() }))
+    .optional(),
   /** Sentences that state what this certificate does not prove. */
   notProven: z.array(z.string()).optional(),
   /** What transform/ did. Missing if it has no files, or a release up to 0.9.0 ran them. */

@@ -1,7 +1,7 @@
 import { ExpectedError } from '../../platform/errors.ts';
 import type { Tx } from '../../platform/postgres/pool.ts';
 import { relationOids, type TargetObject } from './objects.ts';
-import { foreignParts } from './parts.ts';
+import { foreignParts, type Part } from './parts.ts';
 import { runUnless } from './savepoint.ts';
 
 type Objects = Readonly<Record<'dropped' | 'owned', readonly TargetObject[]>>;
@@ -40,19 +40,19 @@ const foreignDependents = async (tx: Tx, { dropped, owned }: Objects): Promise<s
 
 /** Objects that the migration does not own depend on those that it would drop. */
 export class DependentsError extends ExpectedError {
-  readonly dependents: readonly string[];
-
-  constructor(dependents: readonly string[]) {
+  constructor(dependents: readonly (string | Part)[]) {
+    const lines = dependents.map((each) =>
+      typeof each === 'string' ? each : `${each.type} ${each.identity}`,
+    );
     super(
-      `Nothing was removed. These objects depend on the copy and are not part of the plan. Drop them first:\n  ${dependents.join('\n  ')}`,
+      `Nothing was removed. These objects depend on the migration's, and are not part of the plan. Drop them first:\n  ${lines.join('\n  ')}`,
       1,
     );
-    this.dependents = dependents;
   }
 }
 
 /** Drops a schema if it is empty. It may contain any kind of object, so the check is left to PostgreSQL's RESTRICT. */
-export const dropIfEmpty = (tx: Tx, { identity }: TargetObject): Promise<void> =>
+export const dropIfEmpty = (tx: Tx, { identity }: TargetObject): Promise<unknown> =>
   runUnless(tx, `DROP SCHEMA ${identity} RESTRICT`, ['2BP01']);
 
 /**
@@ -60,10 +60,17 @@ export const dropIfEmpty = (tx: Tx, { identity }: TargetObject): Promise<void> =
  * @throws DependentsError if that would drop anything that is not `owned`
  */
 export const dropObjects = async (tx: Tx, migration: string, { dropped, owned }: Objects): Promise<void> => {
-  // Locks the relations, so that no new dependents can be created before the transaction ends.
+  if (dropped.length === 0) {
+    return;
+  }
+
+  // Locks the relations, so that no new dependents can be created before the transaction ends. LOCK of a view would also lock
+  // the tables that it reads, which may be another team's.
   for (const { type, identity } of dropped) {
-    if (type === 'table' || type === 'view') {
+    if (type === 'table') {
       await tx.query(`LOCK TABLE ${identity}`);
+    } else if (type === 'view') {
+      await tx.query(`ALTER VIEW IF EXISTS ${identity} RESET (security_barrier)`);
     }
   }
 

@@ -1,109 +1,197 @@
+import pg from 'pg';
+import { ExpectedError } from '../../platform/errors.ts';
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
+import { isWrittenHere, lockedOids } from './objects.ts';
+import { missingObject, runUnless } from './savepoint.ts';
 
-// PostgreSQL drops an object's privileges with it, and gives a new object its default privileges.
+// PostgreSQL drops an object's owner and privileges with it. The target keeps them until a run has created the object again,
+// which may be a later run. It also notes which of them the plan's files gave, because those must follow the files.
 
-/** One privilege on a relation, column, routine or type. */
-export type Grant = {
-  readonly oid: number;
-  readonly identity: string;
-  /** The object as GRANT names it, such as `TABLE novo.cota`. */
-  readonly object: string;
-  /** Such as `SELECT`, or `SELECT (cpf)`. */
-  readonly privilege: string;
-  /** The quoted name of the column, if the privilege is limited to one. */
-  readonly column: string | null;
-  readonly grantee: string;
-  readonly isGrantable: boolean;
+/** A privilege, or an owner other than the current role. */
+type Grant = {
+  readonly sql: string;
+  /** The REVOKE that undoes it. An owner has none. */
+  readonly undo: string | null;
   /** Whether a new object may get this privilege without a GRANT. */
   readonly isDefault: boolean;
 };
 
-/** Everything that can have privileges. An object without any still has a row, whose `privilege` is null. */
-const securablesSql = `
-  SELECT o.oid, i.identity, kind || ' ' || i.identity AS object, part AS column,
-    privilege_type || coalesce(' (' || part || ')', '') AS privilege,
-    CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END AS grantee, is_grantable AS "isGrantable",
-    (grantee = 0 AND kind IN ('ROUTINE', 'TYPE')) OR (grantee, privilege_type) IN (
-      SELECT d.grantee, d.privilege_type FROM pg_default_acl, aclexplode(defaclacl) AS d) AS "isDefault"
-  FROM (
-    SELECT tableoid, oid, CASE relkind WHEN 'S' THEN 'SEQUENCE' ELSE 'TABLE' END, NULL, relacl, relowner
-      FROM pg_class WHERE relkind IN ('r', 'p', 'f', 'S', 'v', 'm')
-    UNION ALL SELECT c.tableoid, c.oid, 'TABLE', quote_ident(attname), attacl, relowner
-      FROM pg_class c JOIN pg_attribute ON attrelid = c.oid WHERE attacl IS NOT NULL AND NOT attisdropped
-    UNION ALL SELECT tableoid, oid, 'ROUTINE', NULL, coalesce(proacl, acldefault('f', proowner)), proowner FROM pg_proc
-    UNION ALL SELECT tableoid, oid, 'TYPE', NULL, coalesce(typacl, acldefault('T', typowner)), typowner
-      FROM pg_type WHERE typtype IN ('d', 'e')
-  ) AS o (class, oid, kind, part, acl, owner)
-  CROSS JOIN pg_identify_object(o.class, o.oid, 0) AS i LEFT JOIN aclexplode(acl) ON grantee <> owner
-  WHERE o.oid >= 16384 ORDER BY 3, 6, 5`;
-
-export type Privileges = {
-  /** The OID of each object, by its name in a GRANT. */
-  readonly objects: ReadonlyMap<string, number>;
+/** A schema, relation, routine or type, or a column that has privileges of its own. */
+type Securable = {
+  readonly oid: number;
+  /** As GRANT names it, such as `TABLE novo.cota`. */
+  readonly object: string;
+  /** `object`, followed by the name of a column. */
+  readonly key: string;
   readonly grants: readonly Grant[];
 };
 
-/** Reads the privileges of all roles but each object's owner. */
-export const readPrivileges = async (db: Db): Promise<Privileges> => {
-  const { rows } = await db.query<Grant | (Pick<Grant, 'oid' | 'object'> & { privilege: null })>(
-    securablesSql,
+type Given = Pick<Grant, 'sql' | 'undo'> & { readonly key: string; readonly byTransformation: boolean };
+
+type Access = { readonly withheld: readonly Securable[]; readonly given: readonly Given[] };
+
+/** A new owner needs its privileges on the schema first, and a column's sequence follows the owner of its table. */
+const readSecurables = async (db: Db, condition = 'true'): Promise<Securable[]> => {
+  const { rows } = await db.query<Securable>(
+    `SELECT o.oid, object, concat(object, part) AS key, ARRAY(
+       SELECT json_build_object('sql', format('ALTER %s OWNER TO %s', object, owner::regrole), 'undo', NULL, 'isDefault', false)
+         WHERE part IS NULL AND pg_get_userbyid(owner) <> current_user
+       UNION ALL SELECT json_build_object(
+           'sql', format('GRANT %s%s ON %s TO %s%s', privilege_type, part, object, role, CASE WHEN is_grantable THEN ' WITH GRANT OPTION' END),
+           'undo', format('REVOKE %s%s ON %s FROM %s', privilege_type, part, object, role),
+           'isDefault', (grantee = 0 AND kind IN ('ROUTINE', 'TYPE')) OR (grantee, privilege_type) IN (
+             SELECT d.grantee, d.privilege_type FROM pg_default_acl, aclexplode(defaclacl) AS d WHERE defaclnamespace IN (0, namespace)))
+         FROM aclexplode(acl), LATERAL (SELECT CASE grantee WHEN 0 THEN 'PUBLIC' ELSE grantee::regrole::text END) AS r (role)
+         WHERE grantee <> owner) AS grants
+     FROM (
+       SELECT tableoid, oid, xmin, 0::oid, 'SCHEMA', NULL, nspacl, nspowner FROM pg_namespace
+       UNION ALL SELECT tableoid, oid, xmin, relnamespace, CASE relkind WHEN 'S' THEN 'SEQUENCE' ELSE 'TABLE' END, NULL, relacl, relowner
+         FROM pg_class WHERE relkind IN ('r', 'p', 'f', 'S', 'v', 'm') AND relpersistence <> 't'
+       UNION ALL SELECT c.tableoid, c.oid, a.xmin, NULL, 'TABLE', format(' (%I)', attname), attacl, relowner
+         FROM pg_class c JOIN pg_attribute a ON attrelid = c.oid WHERE attacl IS NOT NULL AND NOT attisdropped
+       UNION ALL SELECT tableoid, oid, xmin, pronamespace, 'ROUTINE', NULL, coalesce(proacl, acldefault('f', proowner)), proowner FROM pg_proc
+       UNION ALL SELECT tableoid, oid, xmin, typnamespace, 'TYPE', NULL, coalesce(typacl, acldefault('T', typowner)), typowner
+         FROM pg_type WHERE typtype IN ('d', 'e')
+     ) AS o (class, oid, writer, namespace, kind, part, acl, owner),
+       pg_identify_object(o.class, o.oid, 0) AS i, concat(kind, ' ', i.identity) AS object
+     WHERE o.oid >= 16384 AND ${condition} ORDER BY kind <> 'SCHEMA', kind = 'SEQUENCE', key`,
   );
-
-  return {
-    objects: new Map(rows.map(({ object, oid }) => [object, oid])),
-    grants: rows.filter((row): row is Grant => row.privilege !== null),
-  };
+  return rows;
 };
 
-/** Returns one GRANT for each object and role. */
-export const grantStatements = (grants: readonly Grant[]): string[] => {
-  const byEnding = Map.groupBy(
-    grants,
-    ({ object, grantee, isGrantable }) =>
-      `ON ${object.replace(/^TABLE /, '')} TO ${grantee}${isGrantable ? ' WITH GRANT OPTION' : ''};`,
+const readAccess = async (db: Db, migration: string): Promise<Access> => {
+  const { rows } = await db.query<Access>(
+    'SELECT withheld, given FROM lastro_migrate.access WHERE migration = $1',
+    [migration],
   );
-  return [...byEnding].map(
-    ([ending, own]) => `GRANT ${own.map(({ privilege }) => privilege).join(', ')} ${ending}`,
+  return rows[0] ?? { withheld: [], given: [] };
+};
+
+const recordAccess = async (tx: Tx, migration: string, { withheld, given }: Access): Promise<void> => {
+  await tx.query(
+    `INSERT INTO lastro_migrate.access VALUES ($1, $2, $3)
+     ON CONFLICT (migration) DO UPDATE SET withheld = excluded.withheld, given = excluded.given`,
+    [migration, JSON.stringify(withheld), JSON.stringify(given)],
   );
 };
 
-const missingFrom = (other: Privileges, { grants }: Privileges): Grant[] => {
-  const present = new Set(other.grants.flatMap((grant) => grantStatements([grant])));
-  return grants.filter((grant) => !present.has(grantStatements([grant]).join()));
+const statementsOf = (grants: readonly { readonly sql: string }[]): Set<string> =>
+  new Set(grants.map(({ sql }) => sql));
+
+/** Runs the plan's SQL, and notes the privileges and owners that it gives. */
+export const notingGrants = async <Result>(
+  tx: Tx,
+  { migration, byTransformation }: { migration: string; byTransformation: boolean },
+  work: () => Promise<Result>,
+): Promise<Result> => {
+  const before = statementsOf((await readSecurables(tx)).flatMap(({ grants }) => grants));
+  const result = await work();
+
+  const added = (await readSecurables(tx, isWrittenHere)).flatMap(({ key, grants }) =>
+    grants
+      .filter(({ sql, isDefault }) => !isDefault && !before.has(sql))
+      .map(({ sql, undo }) => ({ key, sql, undo, byTransformation })),
+  );
+  if (added.length > 0) {
+    const { withheld, given } = await readAccess(tx, migration);
+    await recordAccess(tx, migration, { withheld, given: [...given, ...added] });
+  }
+  return result;
 };
 
-/** The grants of `one` that `other` lacks, on objects that were dropped or created again between the two readings. */
-export const grantsOnlyIn = (one: Privileges, other: Privileges): Grant[] => {
-  const surviving = new Set(other.objects.values());
-  return missingFrom(other, one).filter(({ oid }) => !surviving.has(oid));
+/** Runs `work`, and keeps the owners and privileges of what it drops, except those that the plan's files gave. */
+export const withholdingAccess = async <Result>(
+  tx: Tx,
+  migration: string,
+  work: () => Promise<Result>,
+): Promise<Result> => {
+  const before = await readSecurables(tx);
+  const result = await work();
+
+  // Other sessions may drop their own objects at any time, but not those that this transaction has locked.
+  const locked = await lockedOids(tx, ['AccessExclusiveLock']);
+  const remaining = await readSecurables(tx, `o.oid = ANY ('{${[...locked]}}')`);
+  const surviving = new Set(remaining.map(({ key }) => key));
+  const dropped = before.filter(({ oid, key }) => locked.has(oid) && !surviving.has(key));
+  const droppedKeys = new Set(dropped.map(({ key }) => key));
+
+  const { withheld, given } = await readAccess(tx, migration);
+  const ofFiles = statementsOf(given);
+  // An object that an interrupted run created has not got its privileges back yet.
+  const waiting = new Set(withheld.map(({ key }) => key));
+  const added = dropped
+    .filter(({ key }) => !waiting.has(key))
+    .map((each) => ({ ...each, grants: each.grants.filter(({ sql }) => !ofFiles.has(sql)) }));
+
+  await recordAccess(tx, migration, {
+    withheld: [...withheld, ...added],
+    given: given.filter(({ key }) => !droppedKeys.has(key)),
+  });
+  return result;
 };
+
+/** Revokes what the last transformation granted on the objects that outlast it. */
+export const revokeTransformed = async (tx: Tx, migration: string): Promise<void> => {
+  const { withheld, given } = await readAccess(tx, migration);
+
+  for (const { undo, byTransformation } of given) {
+    if (byTransformation && undo !== null) {
+      await runUnless(tx, undo, missingObject);
+    }
+  }
+  await recordAccess(tx, migration, { withheld, given: given.filter((each) => !each.byTransformation) });
+};
+
+/** @throws ExpectedError if the role may not run the statement */
+const repair = (tx: Tx, sql: string): Promise<boolean> =>
+  runUnless(tx, sql, missingObject).catch((cause: unknown) => {
+    if (!(cause instanceof pg.DatabaseError && cause.code === '42501')) {
+      throw cause;
+    }
+    throw new ExpectedError(
+      `An object that the run creates again cannot get its owner or privileges back, because \`${sql}\` fails: ${cause.message}. ` +
+        "Make the migration's role a member of that owner, or drop the object",
+      1,
+      { cause },
+    );
+  });
 
 /**
- * The privileges on these columns that `after` lacks. A column may be dropped and added again while its table stays.
- * @param columns qualified names
+ * Gives the objects that exist again their earlier owners and privileges, and returns whether that changed any. With
+ * `isComplete`, the run creates nothing more, so the other objects are forgotten.
  */
-export const lostColumnGrants = (
-  before: Privileges,
-  after: Privileges,
-  columns: readonly string[],
-): Grant[] =>
-  missingFrom(after, before).filter(
-    ({ identity, column }) => column !== null && columns.includes(`${identity}.${column}`),
-  );
+export const restoreAccess = async (tx: Tx, migration: string, isComplete: boolean): Promise<boolean> => {
+  const { withheld, given } = await readAccess(tx, migration);
+  if (withheld.length === 0) {
+    return false;
+  }
 
-/**
- * Keeps the objects whose exclusive lock the transaction holds, which include all that it has dropped. Other sessions
- * may drop and create the others at any time.
- */
-export const privilegesOfLocked = async (tx: Tx, { objects, grants }: Privileges): Promise<Privileges> => {
-  const { rows } = await tx.query<{ oid: number }>(
-    `SELECT coalesce(relation, objid) AS oid FROM pg_locks
-     WHERE pid = pg_backend_pid() AND locktype IN ('relation', 'object') AND mode = 'AccessExclusiveLock'`,
-  );
-  const locked = new Set(rows.map(({ oid }) => oid));
+  const present = new Map((await readSecurables(tx)).map((each) => [each.key, each]));
+  const waiting: Securable[] = [];
+  let hasChanged = false;
 
-  return {
-    objects: new Map([...objects].filter(([, oid]) => locked.has(oid))),
-    grants: grants.filter(({ oid }) => locked.has(oid)),
-  };
+  for (const earlier of withheld) {
+    const now = present.get(earlier.key)?.grants ?? [];
+    const [had, has] = [statementsOf(earlier.grants), statementsOf(now)];
+    const repairs = [
+      ...now.flatMap(({ sql, undo, isDefault }) => (isDefault && !had.has(sql) && undo) || []),
+      ...[...had].filter((sql) => !has.has(sql)),
+    ];
+
+    const exists = present.has(earlier.object);
+    const results = exists ? await Array.fromAsync(repairs, (sql) => repair(tx, sql)) : [false];
+    hasChanged ||= results.includes(true);
+    if (results.includes(false) && !isComplete) {
+      waiting.push(earlier);
+    }
+  }
+
+  await recordAccess(tx, migration, { withheld: waiting, given });
+  return hasChanged;
+};
+
+/** Forgets the owners and privileges of a copy that was removed. */
+export const forgetAccess = async (tx: Tx, migration: string): Promise<void> => {
+  const { given } = await readAccess(tx, migration);
+  await recordAccess(tx, migration, { withheld: [], given: given.filter((each) => each.byTransformation) });
 };

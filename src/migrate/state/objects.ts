@@ -27,15 +27,19 @@ const catalogs = `(
   UNION ALL SELECT tableoid, oid, xmin FROM pg_namespace WHERE oid >= 16384 AND nspname NOT LIKE 'pg\\_%'
   UNION ALL SELECT tableoid, oid, xmin FROM pg_collation WHERE oid >= 16384
   UNION ALL SELECT tableoid, oid, xmin FROM pg_type WHERE oid >= 16384
+  UNION ALL SELECT tableoid, oid, xmin FROM pg_operator WHERE oid >= 16384
+  UNION ALL SELECT tableoid, oid, xmin FROM pg_ts_config WHERE oid >= 16384
+  UNION ALL SELECT tableoid, oid, xmin FROM pg_ts_dict WHERE oid >= 16384
   UNION ALL SELECT tableoid, oid, xmin FROM pg_proc WHERE oid >= 16384) AS o (classid, oid, writer)`;
 
 /**
  * Selects top-level objects, excluding parts of other objects such as an identity's sequence or an
  * extension's functions.
  */
-const objectsSql = `SELECT o.classid::regclass::text AS class, o.oid, i.type, i.identity
+export const objectsSql = `SELECT o.classid::regclass::text AS class, o.oid, i.type, i.identity
   FROM ${catalogs}, pg_identify_object(o.classid, o.oid, 0) AS i
-  WHERE NOT EXISTS (SELECT FROM pg_depend d WHERE (d.classid, d.objid, d.objsubid) = (o.classid, o.oid, 0) AND deptype IN ('i', 'e'))`;
+  WHERE NOT EXISTS (SELECT FROM pg_depend d WHERE (d.classid, d.objid, d.objsubid) = (o.classid, o.oid, 0) AND deptype IN ('i', 'e'))
+    AND coalesce(i.schema, '') NOT LIKE 'pg\\_temp%'`;
 
 /**
  * Returns the objects that match a SQL condition on the alias `o`, whose columns are `classid`, `oid` and
@@ -125,17 +129,21 @@ export const withoutMarker = (comment: string): string => comment.replace(marker
  * A SQL condition for catalog rows written by this transaction. A visible row whose writer is still in
  * progress cannot come from another session.
  */
-const isWrittenHere = `CASE WHEN age(o.writer) <= 0
+export const isWrittenHere = `CASE WHEN age(o.writer) <= 0
   THEN pg_xact_status((pg_current_xact_id()::text::bigint - age(o.writer))::text::xid8) = 'in progress' END`;
 
 /** The OIDs of the objects that are relations. */
 export const relationOids = (objects: readonly TargetObject[]): number[] =>
   objects.flatMap((each) => (each.class === 'pg_class' ? each.oid : []));
 
-/** The OIDs of the plan's copied tables, with their partitions. */
-export const copiedOids = async (db: Db, { tables }: Plan): Promise<number[]> => {
-  const names = tables.map(({ target }) => target);
-  return relationOids(await relationsNamed(db, names));
+/** The OIDs of the objects that this transaction has locked in one of these modes, including those that it has dropped. */
+export const lockedOids = async (tx: Tx, modes: readonly string[]): Promise<Set<number>> => {
+  const { rows } = await tx.query<{ oid: number }>(
+    `SELECT coalesce(relation, objid) AS oid FROM pg_locks
+     WHERE pid = pg_backend_pid() AND locktype IN ('relation', 'object') AND mode = ANY ($1)`,
+    [modes],
+  );
+  return new Set(rows.map(({ oid }) => oid));
 };
 
 /** The `file` with which an adopted object is recorded. What a transformation creates has null. */
@@ -171,16 +179,16 @@ export const recordOwned = async (
  * Runs `work` and records the objects that it creates. `file` is the SQL file that `work` runs, if that file
  * runs only once. The types of such a file are not recorded, and so outlast a rollback.
  */
-export const recordCreated = async (
+export const recordCreated = async <Result>(
   tx: Tx,
   migration: string,
-  work: () => Promise<unknown>,
+  work: () => Promise<Result>,
   file: string | null = null,
-): Promise<void> => {
+): Promise<{ result: Result; created: TargetObject[] }> => {
   const { rows } = await tx.query<{ oids: string | null }>(
     `SELECT array_agg(oid)::text AS oids, pg_current_xact_id() FROM ${catalogs}`,
   );
-  await work();
+  const result = await work();
   const created = await findObjects(tx, `o.oid <> ALL ($1::oid[]) AND ${isWrittenHere}`, [
     rows[0]?.oids ?? '{}',
   ]);
@@ -188,6 +196,7 @@ export const recordCreated = async (
 
   await recordOwned(tx, migration, recorded, file);
   await recordParts(tx, migration, isWrittenHere);
+  return { result, created: recorded };
 };
 
 /** Whether SQL may have a COMMENT statement. */
@@ -262,13 +271,14 @@ export const inventoryOf = async (db: Db, migration: string): Promise<Inventory>
 
 /**
  * Removes dropped objects from the list of those that the migration owns, because another tool may recreate
- * them.
+ * them. Returns those that remain.
  */
-export const forgetDropped = async (tx: Tx, migration: string): Promise<void> => {
+export const forgetDropped = async (tx: Tx, migration: string): Promise<Inventory['owned']> => {
   const { owned } = await inventoryOf(tx, migration);
   await tx.query(
     "DELETE FROM lastro_migrate.objects WHERE migration = $1 AND class || ' ' || identity <> ALL ($2)",
     [migration, owned.map((each) => `${each.class} ${each.identity}`)],
   );
   await forgetDroppedParts(tx, migration);
+  return owned;
 };

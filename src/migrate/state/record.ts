@@ -58,6 +58,8 @@ const ownTables = `
     migration text ${owner}, sha256 text, sql text NOT NULL, PRIMARY KEY (migration, sha256));
   CREATE TABLE IF NOT EXISTS lastro_migrate.kept (migration text ${owner}, statement text NOT NULL);
   CREATE TABLE IF NOT EXISTS lastro_migrate.transformations (migration text PRIMARY KEY ${owner}, outcome jsonb NOT NULL);
+  CREATE TABLE IF NOT EXISTS lastro_migrate.access (migration text PRIMARY KEY ${owner}, withheld jsonb NOT NULL, given jsonb NOT NULL);
+  CREATE TABLE IF NOT EXISTS lastro_migrate.writers (migration text ${owner}, xid text, PRIMARY KEY (migration, xid));
   CREATE TABLE IF NOT EXISTS lastro_migrate.lifted (
     number bigint GENERATED ALWAYS AS IDENTITY PRIMARY KEY, migration text ${owner}, sql text NOT NULL);`;
 

@@ -1,16 +1,24 @@
 import pg from 'pg';
 import type { Tx } from '../../platform/postgres/pool.ts';
 
-/** Runs a statement that may fail with one of these SQLSTATEs, in which case the transaction goes on without it. */
-export const runUnless = async (tx: Tx, sql: string, codes: readonly string[]): Promise<void> => {
+/**
+ * Runs a statement that may fail with one of these SQLSTATEs, in which case the transaction goes on without it. Returns
+ * whether it succeeded.
+ */
+export const runUnless = async (tx: Tx, sql: string, codes: readonly string[]): Promise<boolean> => {
   await tx.query('SAVEPOINT optional');
-  await tx.query(sql).catch(async (error: unknown) => {
-    if (!(error instanceof pg.DatabaseError && codes.includes(error.code ?? ''))) {
+  const hasRun = await tx.query(sql).then(
+    () => true,
+    (error: unknown) => {
+      if (error instanceof pg.DatabaseError && codes.includes(error.code ?? '')) {
+        return false;
+      }
       throw error;
-    }
-    await tx.query('ROLLBACK TO optional');
-  });
-  await tx.query('RELEASE optional');
+    },
+  );
+
+  await tx.query(hasRun ? 'RELEASE optional' : 'ROLLBACK TO optional; RELEASE optional');
+  return hasRun;
 };
 
 /** The SQLSTATEs of a missing schema, table, column, routine or other object. */

@@ -75,7 +75,7 @@ describe('a rollback', () => {
     withCutover(source, async ({ migrate, plan, target }) => {
       const other = await anotherDatabase();
       await other.pool.query('DROP SCHEMA public CASCADE; CREATE SCHEMA public');
-      await migrate('plan', '--into', `${plan}-public`, '--name', 'public');
+      await migrate('plan', '--into', `${plan}-public`, '--name', 'public', '--collation', 'all');
       for (const command of ['run', 'validate', 'rollback', 'run', 'rollback'])
         await migrate(command, `${plan}-public`, '--target', other.url);
       expect((await other.pool.query("SELECT 'public'::regnamespace, to_regclass('conta')")).rows).toEqual([

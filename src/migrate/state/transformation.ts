@@ -1,114 +1,103 @@
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
+import type { Doubt } from '../plan/finding.ts';
 import type { Transformation, TransformedTable } from './certificate.ts';
+import type { Part } from './parts.ts';
 import { hasNotes } from './record.ts';
 
-/** A copied table, by its name in the source, whose rows a file of transform/ changed. */
-export type Overwrite = { readonly source: string; readonly target: string; readonly path: string };
-
-/** The next value of each sequence that Lastro moved past the transformed rows, by its name. */
-export type AdvancedSequences = Readonly<Record<string, string>>;
-
-/** A column, index, constraint or trigger, as `pg_identify_object` names it. */
-export type Part = { readonly type: string; readonly identity: string };
-
-/** What built the transformed objects that the target has now. Unlike the rest of an outcome, it outlasts a failure. */
+/** What the last transformation that succeeded left in the target. Tables are named as `pg_identify_object` names them. */
 export type Build = {
-  /** The files that the objects equal a fresh run of. Null if they may equal none. */
-  readonly files: Transformation['files'] | null;
-  /** The hash of ddl/ and views/, if a table takes its columns from them. */
-  readonly inputs?: string | undefined;
-  /** The tables as the last transformation left them. */
-  readonly tables: readonly TransformedTable[];
-  /** A transaction id that is later than those of the last transformation. */
-  readonly horizon?: string | undefined;
-  /** The tables that had a cascading foreign key. A rollback or an update of the plan may have dropped it since. */
-  readonly cascading?: readonly string[] | undefined;
-  /** The tables that may still have rows that someone else wrote. */
-  readonly written: readonly string[];
-  /** The tables that the last run in place emptied before any query touched them. */
-  readonly emptied?: readonly string[] | undefined;
-  /** What the files added to copied tables. */
+  /** Its transaction id, which the rows that it wrote have as their `xmin`. */
+  readonly xid?: string | undefined;
+  /** The tables and materialized views that the files created. */
+  readonly created: readonly TransformedTable[];
+  /** The tables that someone else created, and that each run empties. */
+  readonly filled: readonly TransformedTable[];
+  /** The tables of ddl/ that the files wrote. */
+  readonly lasting: readonly TransformedTable[];
+  /** The copied tables that the files wrote, whose copied columns each run compares. */
+  readonly copies: readonly string[];
+  /** What the files added to tables that they did not create. */
   readonly parts: readonly Part[];
-  /** The tables that the files would create, but that existed before and are not the transformation's. */
-  readonly unowned: readonly string[];
-  /** The unowned tables that had no rows of others when the files first wrote them. Missing if that is not known. */
-  readonly claimed?: readonly string[] | undefined;
-  /** The tables whose `CREATE … IF NOT EXISTS … AS` was skipped. */
-  readonly stale?: readonly string[] | undefined;
-  /** Why the last edit ran in place. `failingFiles` is the hash of the files, if they fail on an empty schema. */
-  readonly obstacle?: { readonly reason: string; readonly failingFiles?: string } | undefined;
-  /** The files' statements that grant or revoke privileges. */
-  readonly grants?: readonly string[] | undefined;
-  /** The files that wrote each table. */
-  readonly writers?: Readonly<Record<string, readonly string[]>> | undefined;
+  /** The tables among those to which they added a column, other than filled ones. */
+  readonly extended: readonly TransformedTable[];
+  /** See `readDefinitions`. Missing if a release up to 0.11.0 ran the files. */
+  readonly definitions?: Readonly<Record<string, readonly string[]>> | undefined;
+  /** The files that wrote rows of each table. */
+  readonly writers: Readonly<Record<string, readonly string[]>>;
+  readonly doubts: readonly Doubt[];
 };
 
 /**
- * What became of the last transformation. It is `due` from the moment that copied rows may change, and becomes `done` in
- * the transaction that transforms them.
+ * The state of a transformation. It is `due` from the moment that copied rows may change, and becomes `done` in the
+ * transaction that transforms them. `files`, `checks` and `built` describe the last one that was done.
  */
-export type Outcome = Transformation & {
+export type Outcome = Pick<Transformation, 'files' | 'checks'> & {
   readonly state: 'due' | 'failed' | 'done';
   readonly failedFile?: string | undefined;
-  /** The first file that ended the transaction, after which PostgreSQL no longer tells what was written. */
-  readonly committingFile?: string | undefined;
-  readonly overwrites: readonly Overwrite[];
-  readonly advanced?: AdvancedSequences | undefined;
-  /** Missing if a release up to 0.10.0 ran last. */
-  readonly build?: Build | undefined;
+  readonly built: Build;
+  /** The copied tables, by their names in the source, whose rows the files changed under a release up to 0.11.0. */
+  readonly overwritten?: readonly string[] | undefined;
   /** The tables as `rollback --out` last saved them. */
   readonly saved?: readonly TransformedTable[] | undefined;
 };
 
-/** The build that an outcome records, or what the outcome of an earlier release says about it. */
-export const buildOf = (outcome: Outcome | undefined): Build => {
-  if (outcome?.build) {
-    return outcome.build;
-  }
+export const noBuild: Build = {
+  created: [],
+  filled: [],
+  lasting: [],
+  copies: [],
+  parts: [],
+  extended: [],
+  writers: {},
+  doubts: [],
+};
 
-  const done = outcome?.state === 'done' ? outcome : undefined;
-  const claimed = done?.otherTables.map(({ name }) => name);
-  return {
-    files: done?.files ?? null,
-    tables: outcome?.tables ?? [],
-    // An earlier release recorded its hashes without asking who had written the rows.
-    written: outcome?.tables.map(({ name }) => name) ?? [],
-    parts: [],
-    unowned: [],
-    claimed,
+/** What releases 0.10.0 and 0.11.0 stored. Only the latter has `build`. */
+type EarlierOutcome = Omit<Outcome, 'built'> & {
+  readonly overwrites: readonly { readonly source: string }[];
+  readonly build?: Partial<Pick<Build, 'writers'>> & {
+    readonly tables: readonly TransformedTable[];
+    /** The tables that may have rows of others. */
+    readonly written: readonly string[];
+    readonly parts: readonly Part[];
+    /** Set if the files ran on the tables of earlier files, which may hold rows that no file gives again. */
+    readonly obstacle?: object;
+    readonly stale?: readonly string[];
   };
 };
 
-/** Says why the transformed tables may not be what the files give on a new target. */
-export const differenceNotices = ({ obstacle, unowned, stale = [] }: Build): string[] => {
-  const reasons = obstacle ? [obstacle.reason] : [];
-  if (unowned.length > 0) {
-    reasons.push(
-      `${unowned.join(', ')} was not created by the transformation, so its CREATE statement changed nothing. Alter or drop it yourself`,
-    );
-  }
+/** Keeps the hashes of the tables whose rows are known to be the files' own. Those files have not run from nothing. */
+const fromEarlier = ({ state, files, checks, saved, overwrites, build }: EarlierOutcome): Outcome => {
+  const doubted = [...(build?.written ?? []), ...(build?.stale ?? [])];
+  const created = build && !build.obstacle ? build.tables.filter(({ name }) => !doubted.includes(name)) : [];
 
-  return [
-    ...reasons.map(
-      (reason) => `transform/ ran in place, so its tables may differ from a fresh target's: ${reason}.`,
-    ),
-    ...stale.map(
-      (name) =>
-        `${name} keeps its earlier rows: it exists, so the query of its CREATE … IF NOT EXISTS … AS did not run. If it must follow the source, end that statement with WITH NO DATA, and add a TRUNCATE and an INSERT, or a REFRESH for a materialized view.`,
-    ),
-  ];
+  return {
+    state: state === 'done' && files.length + checks.length === 0 ? 'done' : 'due',
+    files,
+    checks,
+    saved,
+    built: { ...noBuild, created, parts: build?.parts ?? [], writers: build?.writers ?? {} },
+    overwritten: overwrites.map(({ source }) => source),
+  };
 };
 
-/** Returns undefined if only releases up to 0.9.0 have run the migration. */
+/** Returns undefined if no run has begun, or only releases up to 0.9.0 have run the migration. */
 export const readOutcome = async (db: Db, migration: string): Promise<Outcome | undefined> => {
-  if (!(await hasNotes(db, 'transformations'))) return undefined;
+  if (!(await hasNotes(db, 'transformations'))) {
+    return undefined;
+  }
 
-  const { rows } = await db.query<{ outcome: Outcome }>(
+  const { rows } = await db.query<{ outcome: Outcome | EarlierOutcome }>(
     'SELECT outcome FROM lastro_migrate.transformations WHERE migration = $1',
     [migration],
   );
-  return rows[0]?.outcome;
+  const outcome = rows[0]?.outcome;
+  return outcome && !('built' in outcome) ? fromEarlier(outcome) : outcome;
 };
+
+/** Like `readOutcome`, but a transformation without a record is due. */
+export const currentOutcome = async (db: Db, migration: string): Promise<Outcome> =>
+  (await readOutcome(db, migration)) ?? { state: 'due', files: [], checks: [], built: noBuild };
 
 export const recordOutcome = async (tx: Tx, migration: string, outcome: Outcome): Promise<void> => {
   await tx.query(
@@ -117,10 +106,3 @@ export const recordOutcome = async (tx: Tx, migration: string, outcome: Outcome)
     [migration, JSON.stringify(outcome)],
   );
 };
-
-export const overwriteText = ({ path, target }: Overwrite): string =>
-  `${path} changes the copied table ${target}, whose copied columns must stay equal to the source. ` +
-  'Make that file write to a new table or view, or convert the column with "read" in plan.json';
-
-export const commitText = (path: string): string =>
-  `${path} has a COMMIT, so a failed check undoes nothing, and only the tables that statements name are known, none as created by the transformation. Remove its BEGIN and COMMIT.`;

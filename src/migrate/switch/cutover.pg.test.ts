@@ -33,7 +33,7 @@ describe('the equality proof', () => {
       );
       const adopt = ['migrate', 'adopt', plan, '--dms', pathToFileURL(folder).href, '--dms-null', '\\N'];
       const { stdout } = await runCommand(register, adopt, { pool: target.pool, env });
-      expect(stdout).toContain(`Next: lastro migrate run ${plan},`);
+      expect(stdout).toContain(`lastro migrate run ${plan} replaces them`);
       expect(await readMigration(target.pool, 'p')).toMatchObject({
         state: 'copying',
         tables: [{ proven: false }, { proven: false }],

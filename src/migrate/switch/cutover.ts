@@ -13,24 +13,25 @@ import {
   withLockedMigration,
 } from '../copy/lease.ts';
 import { ConflictError, type Copied, copyAll, readPlannedModel } from '../copy/run.ts';
-import { languageNotices, withPlanSession } from '../copy/session.ts';
+import { withPlanSession } from '../copy/session.ts';
 import { requireComplete } from '../plan/drift.ts';
 import { byName } from '../plan/model.ts';
 import type { Evidence } from '../proof/evidence.ts';
-import { acceptedLosses, issueCertificate, type Proven, type ValidateDeps } from '../proof/issue.ts';
-import { proveTransformation } from '../proof/transformation.ts';
 import {
-  examine,
-  planDifferences,
-  requireEqual,
-  requireFinished,
-  storeCertificate,
-} from '../proof/validate.ts';
+  acceptedLosses,
+  issueCertificate,
+  type Proven,
+  requireAccepted,
+  type ValidateDeps,
+} from '../proof/issue.ts';
+import { proveTransformation } from '../proof/transformation.ts';
+import { examine, requireApplied, requireEqual, storeCertificate } from '../proof/validate.ts';
 import { SourceUnavailableError, type SqlServer } from '../sqlserver/connection.ts';
 import { SqlServerError } from '../sqlserver/errors.ts';
 import { readJournal, recordStage } from '../state/journal.ts';
 import { isLive } from '../state/phases.ts';
 import type { Proof } from '../state/record.ts';
+import { savingBaseline } from './baseline.ts';
 import { guardThaw, runHook } from './hooks.ts';
 import { proofOf, repeatSwitch, runSwitch } from './repeat.ts';
 import { requireStandstill, writtenSince } from './standstill.ts';
@@ -46,8 +47,6 @@ type CutoverRequest = MigrateRequest & {
    * proved equal to the source's.
    */
   readonly acceptTargetChanges?: boolean | undefined;
-  /** Whether to refuse while the source has a table that is neither planned nor excluded. */
-  readonly complete?: boolean | undefined;
   /** Time limit for copying and verifying the last changes once the source is frozen, in milliseconds. */
   readonly maxFreezeMs: number;
   /**
@@ -56,9 +55,6 @@ type CutoverRequest = MigrateRequest & {
    */
   readonly fullProof?: boolean | undefined;
 };
-
-/** What a cutover has found out before the freeze. */
-type Live = { readonly evidence: Evidence; readonly languageNotices: readonly string[] };
 
 /**
  * Copies and compares everything while the source is in use. Under snapshot isolation the result is conclusive. Without it a
@@ -69,10 +65,10 @@ const proveLive = async (
   held: LeasedMigration,
   request: CutoverRequest,
   server: SqlServer,
-): Promise<Live> => {
+): Promise<Evidence> => {
   const { plan } = request;
   const model = await readPlannedModel(server, plan);
-  if (request.complete) requireComplete(plan, model);
+  requireComplete(plan, model);
 
   const { state, tables } = model;
   const sources = byName(tables);
@@ -92,8 +88,8 @@ const proveLive = async (
     await server.beginSnapshot();
   }
   const copied = await copyAll(deps, held, request, { server, isSnapshot });
+  await requireApplied(held, request);
   const evidence = await examine(deps, held, { server, plan });
-  acceptedLosses(plan, evidence);
   const isConclusive =
     isSnapshot ||
     (plan.tables.every((table) => isTracked(table, sources.get(table.source))) &&
@@ -101,7 +97,15 @@ const proveLive = async (
   if (isConclusive && copied.conflict) throw new ConflictError(copied.conflict);
   if (isConclusive || evidence.tables.some(({ differing }) => differing.target.length > 0))
     await requireEqual(held, server, evidence);
-  return { evidence, languageNotices: await languageNotices(deps.source, plan, model) };
+
+  // What nobody has accepted must stop the cutover before the freeze. After a conflict, the target still lacks some keys.
+  if (copied.conflict) {
+    acceptedLosses(plan, evidence);
+  } else {
+    const transformed = await proveTransformation(deps.target, request, { isFresh: true });
+    await requireAccepted(deps, { request, model, evidence, transformed, counters: copied.counters });
+  }
+  return evidence;
 };
 
 type Frozen = { readonly proven: Proven; readonly copied: Copied; readonly proof: Proof };
@@ -113,34 +117,26 @@ type Frozen = { readonly proven: Proven; readonly copied: Copied; readonly proof
 const proveLastChanges = async (
   deps: ValidateDeps,
   held: LeasedMigration,
-  { request, before, server }: { request: CutoverRequest; before: Live; server: SqlServer },
+  { request, before, server }: { request: CutoverRequest; before: Evidence; server: SqlServer },
 ): Promise<Frozen> => {
   const { plan } = request;
   // Every write to the source up to now is included in the copy below, so the freeze period stated in the
   // certificate starts now.
   const from = deps.clock();
-  const copied = await copyAll(deps, held, request, { server, isFrozen: true });
+  // `--discard` gave up what was there when the command began, and not what anyone has written since.
+  const copied = await copyAll(deps, held, { ...request, discard: [] }, { server, isFrozen: true });
   if (copied.conflict) throw new ConflictError(copied.conflict);
-  await requireFinished(held, request);
-  const earlier = request.fullProof ? undefined : { evidence: before.evidence, changes: copied.changes };
+  const earlier = request.fullProof ? undefined : { evidence: before, changes: copied.changes };
   const evidence = await examine(deps, held, { server, plan, earlier });
-  const transformed = await proveTransformation(deps, request, { isFresh: !request.fullProof });
+  const transformed = await proveTransformation(deps.target, request, { isFresh: !request.fullProof });
   const model = await readPlannedModel(server, plan);
-  if (request.complete) requireComplete(plan, model);
+  requireComplete(plan, model);
   await requireStandstill(server, plan, copied);
   await requireEqual(held, server, evidence, transformed);
   const readOnly = copied.model.state.isReadOnly && model.state.isReadOnly;
   const freeze = { from, readOnly, isRehearsal: request.switch === undefined };
-  const proven = await issueCertificate(deps, {
-    plan,
-    model,
-    evidence,
-    transformed,
-    differences: await planDifferences(deps.target, request),
-    counters: copied.counters,
-    languageNotices: before.languageNotices,
-    freeze,
-  });
+  const { counters } = copied;
+  const proven = await issueCertificate(deps, { request, model, evidence, transformed, counters, freeze });
   const tables = Object.fromEntries(
     evidence.tables.map(({ table, root, ranges }) => [table.source, { root, ranges }]),
   );
@@ -179,7 +175,7 @@ const within = async <Result>(
 const proveFrozen = async (
   deps: ValidateDeps,
   held: LeasedMigration,
-  { request, before }: { request: CutoverRequest; before: Live },
+  { request, before }: { request: CutoverRequest; before: Evidence },
 ): Promise<Frozen> => {
   const { name } = request.plan;
   await advance(held, 'freeze', { also: (tx) => recordStage(tx, name, 'freeze', 'from') });
@@ -258,8 +254,12 @@ const firstCutover = async (
     const words = 'The switch could not be recorded, and THE SOURCE STAYS FROZEN. Run `cutover` again';
     throw new ExpectedError(words, 1, { cause });
   });
-  await runSwitch(held, { ...request, switch: request.switch });
-  const late = await lateWrites(deps, request, copied);
+
+  const hooks = { ...request, switch: request.switch };
+  const late = await savingBaseline(deps, proven.certificate, async () => {
+    await runSwitch(held, hooks);
+    return lateWrites(deps, request, copied);
+  });
   if (late.length === 0) return proven;
   throw new ExpectedError(
     `The applications were switched, but ${late.join(', ')} changed in the source after the proof, and THE TARGET LACKS THOSE WRITES. ` +

@@ -1,11 +1,16 @@
 import type { Tx } from '../../platform/postgres/pool.ts';
 import type { MigrateRequest } from '../copy/deps.ts';
-import { transformedObjects } from '../copy/transformed-objects.ts';
-import { buildOf, type Outcome, readOutcome, recordOutcome } from '../state/transformation.ts';
+import { restoreDisplaced } from '../copy/transform/displaced.ts';
+import { existingTables, transformedObjects } from '../copy/transform/objects.ts';
+import { requireOnlyOwnWork } from '../copy/transform/others-work.ts';
+import { cannotUndo, dropAddedParts, emptyFilled } from '../copy/transform/teardown.ts';
+import { revokeTransformed } from '../state/grants.ts';
+import { collationsOf, type TargetObject } from '../state/objects.ts';
+import { currentOutcome, recordOutcome } from '../state/transformation.ts';
 
-// A rollback leaves the transformed objects, and does not read them, because an application may already use them.
+// A rollback leaves the transformed objects unless it is asked to drop them, because an application may already use them.
 
-type Request = Pick<MigrateRequest, 'plan' | 'files'>;
+type Request = Pick<MigrateRequest, 'plan' | 'files' | 'discard'>;
 
 /** The names of the transformed objects, without schemas and without the sequences and partitions of tables. */
 export const transformedNames = async (tx: Tx, request: Request): Promise<string[]> => {
@@ -19,33 +24,51 @@ export const transformedNames = async (tx: Tx, request: Request): Promise<string
     .map(({ identity }) => identity);
 };
 
+/** The tables among these objects that lose a column with the copy, because that column has one of the plan's collations. */
+const collatedTables = async (tx: Tx, { plan }: Request, objects: readonly TargetObject[]) => {
+  const collations = await collationsOf(tx, plan);
+  const { rows } = await tx.query<{ oid: number }>(
+    'SELECT DISTINCT attrelid AS oid FROM pg_attribute WHERE attcollation = ANY ($1) AND NOT attisdropped',
+    [collations.map(({ oid }) => oid)],
+  );
+  return objects.filter((object) => rows.some(({ oid }) => oid === object.oid));
+};
+
 /**
- * Runs `removeCopy`, which also drops the transformed objects' views and foreign keys that need the copy. Records that
- * the next run must therefore build the remaining objects again. That run finds out whether others have written them.
+ * Prepares the transformation for the removal of the copy, and returns the objects to drop with it. With `isDropped`, it also
+ * empties the tables that the files filled.
+ * @throws ExpectedError if that would lose the work of others
  */
-export const keepingTransformed = async <Result>(
+export const releaseTransformed = async (
   tx: Tx,
   request: Request,
-  removeCopy: () => Promise<Result>,
-): Promise<Result> => {
-  const { plan } = request;
-  const { tables, horizon, cascading, written, claimed, grants } = buildOf(await readOutcome(tx, plan.name));
+  isDropped: boolean,
+): Promise<TargetObject[]> => {
+  const { name } = request.plan;
+  const { built } = await currentOutcome(tx, name);
+  const objects = await transformedObjects(tx, request);
 
-  const result = await removeCopy();
-  if ((await transformedObjects(tx, request)).length === 0 && !claimed?.length) {
-    await tx.query('DELETE FROM lastro_migrate.transformations WHERE migration = $1', [plan.name]);
-    return result;
+  if (!isDropped) {
+    await requireOnlyOwnWork(tx, request, built, {
+      objects: await collatedTables(tx, request, objects),
+      filled: [],
+    });
+    await recordOutcome(tx, name, { state: 'due', files: [], checks: [], built });
+    return [];
   }
 
-  const outcome: Outcome = {
-    state: 'due',
-    files: [],
-    checks: [],
-    tables: [],
-    otherTables: [],
-    overwrites: [],
-    build: { files: null, tables, horizon, cascading, written, parts: [], unowned: [], claimed, grants },
-  };
-  await recordOutcome(tx, plan.name, outcome);
-  return result;
+  const filled = await existingTables(
+    tx,
+    built.filled.map((table) => table.name),
+  );
+  for (const { identity } of [...objects, ...filled].filter(({ type }) => type === 'table')) {
+    await tx.query(`LOCK TABLE ${identity}`).catch(cannotUndo);
+  }
+  await requireOnlyOwnWork(tx, request, built, { objects, filled });
+
+  await dropAddedParts(tx, name, built.parts, objects).catch(cannotUndo);
+  await restoreDisplaced(tx, await emptyFilled(tx, name, filled).catch(cannotUndo));
+  await revokeTransformed(tx, name);
+  await tx.query('DELETE FROM lastro_migrate.transformations WHERE migration = $1', [name]);
+  return objects;
 };

@@ -51,7 +51,6 @@ describe('tables that the migration did not create', () => {
   it('copies into an existing table only if it is empty', () =>
     withPlan(async ({ migrate, plan, target }) => {
       await loadByHand(plan, target);
-      await writeFile(join(plan, 'ddl/10-tables.sql'), '-- Another tool creates the tables.');
       await expect(migrate('run', plan)).rejects.toThrow('p.conta already exists, with rows');
       await target.pool.query('TRUNCATE p.conta');
       for (const command of ['run', 'run']) await migrate(command, plan);

@@ -9,13 +9,15 @@ import {
   stepIn,
   withLockedMigration,
 } from '../copy/lease.ts';
+import { recogniseCopiedRows } from '../copy/own-rows.ts';
 import { withPlanSession } from '../copy/session.ts';
 import { stagingPrefix } from '../copy/stage.ts';
 import { changeTarget } from '../copy/target.ts';
-import { transformedObjects } from '../copy/transformed-objects.ts';
 import type { Plan } from '../plan/plan-file.ts';
 import { readModel } from '../sqlserver/catalogue.ts';
 import { dropIfEmpty, dropObjects } from '../state/dependents.ts';
+import { requireDiscarded } from '../state/discard.ts';
+import { forgetAccess } from '../state/grants.ts';
 import { changeJournal, mirrorPhase } from '../state/journal.ts';
 import {
   collationsOf,
@@ -28,12 +30,18 @@ import {
 } from '../state/objects.ts';
 import { isLive, nextPhase, type Phase } from '../state/phases.ts';
 import type { MigrationRecord } from '../state/record.ts';
+import { acceptWriters, tablesWithOthersRows, unknownWriters } from '../state/writers.ts';
 import { runHook } from './hooks.ts';
-import { keepingTransformed, transformedNames } from './leftovers.ts';
+import { releaseTransformed, transformedNames } from './leftovers.ts';
 import { proofOf } from './repeat.ts';
 import { requireCarriedBack } from './return.ts';
 import { rollbackScript } from './script.ts';
-import { requireTransformedUnchanged, type TransformedChange, transformedChanges } from './transformed.ts';
+import {
+  giveUpTransformed,
+  requireTransformedUnchanged,
+  type TransformedChange,
+  transformedChanges,
+} from './transformed.ts';
 import type { WriteBack } from './write-back.ts';
 
 export type RolledBack =
@@ -83,13 +91,14 @@ const requireNothingThere = async (
 /**
  * Drops the relations and collations of the given plans, the objects created by their `ddl/` and `views/`
  * files, those in `transformed`, and the migration's schemas that are then empty. Returns the dropped tables.
- * @throws ExpectedError if the migration does not own one of these objects, or other objects depend on one
+ * @throws ExpectedError if the migration does not own one of these objects, other objects depend on one, or
+ * others have written a table that `discard` does not name
  */
 const removeObjects = async (
   tx: Tx,
   targetName: string,
   plans: readonly [Plan, ...Plan[]],
-  transformed: readonly TargetObject[],
+  { transformed, discard }: Pick<MigrateRequest, 'discard'> & { transformed: readonly TargetObject[] },
 ): Promise<string[]> => {
   const [plan] = plans;
   const { owned, fromFiles, mismatches } = await inventoryOf(tx, plan.name);
@@ -103,6 +112,10 @@ const removeObjects = async (
   const relations = await relationsNamed(tx, plans.flatMap(relationsOf));
   const foreign = relations.filter((each) => !isOwned(each)).map(({ identity }) => identity);
   if (foreign.length > 0) throw notCreated(targetName, plan, foreign);
+
+  const stored = new Map([...relations, ...fromFiles].map((each) => [each.oid, each]));
+  requireDiscarded(await tablesWithOthersRows(tx, plan.name, [...stored.values()]), discard);
+
   // The next migration run executes the plan's SQL files again, so every object that they created must be
   // dropped, not only the relations.
   const others = [...fromFiles, ...transformed].filter(({ type }) => type !== 'schema');
@@ -163,17 +176,24 @@ const removeCopy = async (
   }
 
   const { target } = await claimMigration(deps, request, locked);
+  await recogniseCopiedRows(deps, target, record.plan);
+
   const { removed, left } = await changeTarget(target, async (tx) => {
     await stepIn(tx, name, 'remove');
     for (const notes of ['ranges', 'files', 'texts', 'kept', 'lifted']) {
       await tx.query(`DELETE FROM lastro_migrate.${notes} WHERE migration = $1`, [name]);
     }
 
-    const transformed = request.dropTransformed ? await transformedObjects(tx, request) : [];
-    const names = request.dropTransformed ? await transformedNames(tx, request) : [];
-    const tables = await keepingTransformed(tx, request, () =>
-      removeObjects(tx, deps.targetName, [request.plan, record.plan], transformed),
-    );
+    const { dropTransformed = false, discard } = request;
+    const names = dropTransformed ? await transformedNames(tx, request) : [];
+    const transformed = await releaseTransformed(tx, request, dropTransformed);
+    const tables = await removeObjects(tx, deps.targetName, [request.plan, record.plan], {
+      transformed,
+      discard,
+    });
+
+    await tx.query('DELETE FROM lastro_migrate.writers WHERE migration = $1', [name]);
+    await forgetAccess(tx, name);
     return { removed: [...tables, ...names], left: await transformedNames(tx, request) };
   });
 
@@ -228,11 +248,23 @@ export const rollBack = (deps: MigrateDeps, request: RollbackRequest): Promise<R
     if (request.scriptOnly)
       throw new ExpectedError(
         `--out: ${request.plan.name} was not switched by \`cutover\`, so no script was written and nothing was removed. ` +
-          'Without --out, rollback removes the copy, including any rows that applications wrote to it',
+          'Without --out, rollback removes the copy',
         1,
       );
     return record ? removeCopy(deps, request, locked, record) : { removed: [] };
   });
+
+/** Lets later commands replace what the applications wrote in the target, which was carried back, saved or given up. */
+const giveUpChanges = async (tx: Tx, request: MigrateRequest, plan: Plan): Promise<void> => {
+  const copied = await relationsNamed(
+    tx,
+    plan.tables.map(({ target }) => target),
+  );
+  for (const { identity } of copied) {
+    await acceptWriters(tx, plan.name, await unknownWriters(tx, plan.name, identity));
+  }
+  await giveUpTransformed(tx, request);
+};
 
 /**
  * Records that the applications use the source again, after which the target may be overwritten or removed.
@@ -259,6 +291,10 @@ export const confirmReturn = (
       }
       await changeTarget((await claimMigration(deps, request, locked)).target, async (tx) => {
         await stepIn(tx, name, 'return');
+        if (isLive(record.phase)) {
+          await giveUpChanges(tx, request, record.plan);
+        }
+
         // Lastro's journal of copied rows does not include what the applications wrote to the target.
         // Changing the id that pairs the target with that journal makes the next run reload every table.
         await tx.query('UPDATE lastro_migrate.records SET pairing = $2 WHERE migration = $1', [

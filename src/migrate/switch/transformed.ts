@@ -3,14 +3,18 @@ import { basename } from 'node:path';
 import type { Pool } from 'pg';
 import { ExpectedError } from '../../platform/errors.ts';
 import { produceOutputFile } from '../../platform/io/output-file.ts';
+import type { Tx } from '../../platform/postgres/pool.ts';
 import { codeOf } from '../../shared/errors.ts';
-import type { MigrateDeps } from '../copy/deps.ts';
+import type { MigrateDeps, MigrateRequest } from '../copy/deps.ts';
 import { textOf } from '../copy/target-text.ts';
-import { changedTables, createdTables, hashTable } from '../copy/transformed-tables.ts';
+import { readDefinitions } from '../copy/transform/definitions.ts';
+import { changedTables, hashTable, hashTables } from '../copy/transform/hashes.ts';
+import { createdTables, transformedObjects, wholeTables } from '../copy/transform/objects.ts';
 import { certificateIn } from '../state/certificate.ts';
-import type { MigrationRecord } from '../state/record.ts';
-import { readOutcome } from '../state/transformation.ts';
+import { type MigrationRecord, readRecord } from '../state/record.ts';
+import { currentOutcome, readOutcome, recordOutcome } from '../state/transformation.ts';
 import { fileName } from '../tsql/names.ts';
+import { certifiedTables, writeChanges } from './baseline.ts';
 
 // A transformation cannot be reversed, so what applications write to its tables has no way back to the source.
 
@@ -28,9 +32,9 @@ export const transformedChanges = async (
   target: Pool,
   { plan, proof }: MigrationRecord,
 ): Promise<TransformedChange[]> => {
-  const transformation = proof && certificateIn(proof.jws).transformation;
-  if (transformation) {
-    const changed = await changedTables(target, [...transformation.tables, ...transformation.otherTables]);
+  const certificate = proof && certificateIn(proof.jws);
+  if (certificate?.transformation) {
+    const changed = await changedTables(target, certifiedTables(certificate));
     return changed.map(({ name, ...state }) => ({ table: name, ...state, isCertain: true }));
   }
 
@@ -74,6 +78,29 @@ export const requireTransformedUnchanged = async (
   }
 };
 
+/** Records the transformed objects as they are now, so that the next run may replace what the applications wrote in them. */
+export const giveUpTransformed = async (tx: Tx, request: MigrateRequest): Promise<void> => {
+  const { name } = request.plan;
+  const { built, files, checks, overwritten } = await currentOutcome(tx, name);
+  const objects = await transformedObjects(tx, request);
+  const definitions = await readDefinitions(tx, name, objects);
+  const hashAgain = (tables: readonly { name: string }[]) =>
+    hashTables(
+      tx,
+      tables.map((table) => table.name),
+    );
+
+  const now = {
+    created: await hashTables(
+      tx,
+      (await wholeTables(tx, objects)).map(({ identity }) => identity),
+    ),
+    filled: await hashAgain(built.filled),
+    definitions: Object.fromEntries(definitions.map(({ identity, facts }) => [identity, facts])),
+  };
+  await recordOutcome(tx, name, { state: 'due', files, checks, overwritten, built: { ...built, ...now } });
+};
+
 /** Records which rows were saved. A read-only target records nothing, and `--returned` then needs `--discard-transformed`. */
 const recordSaved = async (
   target: Pool,
@@ -101,15 +128,34 @@ const recordSaved = async (
 
 const ownerOnly = 0o600;
 
-export type SavedTable = { readonly table: string; readonly rows: number; readonly file: string };
+export type SavedTable = {
+  readonly table: string;
+  readonly rows: number;
+  readonly file: string;
+  /** Whether the file has all rows of the table, because its changes cannot be told. */
+  readonly isWhole: boolean;
+};
 
-/** Saves each table as a CSV file beside the rollback script, which only the file's owner can read. */
+const writePrivately = async (file: string, csv: Iterable<Buffer> | AsyncIterable<Buffer>): Promise<void> => {
+  // A file that is replaced passes its permissions on.
+  await chmod(file, ownerOnly).catch((error: unknown) => {
+    if (codeOf(error) !== 'ENOENT') throw error;
+  });
+  await produceOutputFile(file, async (temporary) => {
+    await chmod(temporary, ownerOnly);
+    await writeFile(temporary, csv);
+  });
+};
+
+/** Saves the changes of each table as a CSV file beside the rollback script, which only the file's owner can read. */
 export const saveTransformed = async (
-  target: Pool,
+  deps: MigrateDeps,
   migration: string,
   changes: readonly TransformedChange[],
   script: string,
 ): Promise<SavedTable[]> => {
+  const { target } = deps;
+  const proof = (await readRecord(target, migration))?.proof;
   const stem = (/^\/dev\/(std|fd\/|null)/.test(script) ? basename(script) : script).replace(/\.sql$/i, '');
   const saved: SavedTable[] = [];
 
@@ -120,15 +166,13 @@ export const saveTransformed = async (
     const isTaken = saved.some((each) => each.file === `${name}.csv`);
     const file = `${name}${isTaken ? `-${saved.length + 1}` : ''}.csv`;
 
-    // A file that is replaced passes its permissions on.
-    await chmod(file, ownerOnly).catch((error: unknown) => {
-      if (codeOf(error) !== 'ENOENT') throw error;
-    });
-    await produceOutputFile(file, async (temporary) => {
-      await chmod(temporary, ownerOnly);
-      await writeFile(temporary, textOf(target, `TABLE ${table}`, 'FORMAT csv, HEADER'));
-    });
-    saved.push({ table, rows, file });
+    const changed = proof
+      ? await writeChanges(deps, certificateIn(proof.jws), table, (csv) => writePrivately(file, csv))
+      : undefined;
+    if (changed === undefined) {
+      await writePrivately(file, textOf(target, `TABLE ${table}`, 'FORMAT csv, HEADER'));
+    }
+    saved.push({ table, rows: changed ?? rows, file, isWhole: changed === undefined });
   }
 
   await recordSaved(target, migration, changes);

@@ -51,8 +51,22 @@ const orderBySql = (scope: Scope, order: readonly Ordering[] = []): string =>
     ? `ORDER BY ${order.map((each) => orderingSql(scope, translate(scope, each.value), each)).join(', ')}`
     : '';
 
-const windowSql = (scope: Scope, { over }: Call): string => {
+/** Notes that a result depends on the order of rows, unless these expressions leave no ties. */
+const requireNoTies = (scope: Scope, nodes: readonly Expression[]): void => {
+  if (!scope.identifiesRows?.(nodes.map((node) => translate(scope, node)))) {
+    scope.volatility.add('order');
+  }
+};
+
+/** The window functions that give tied rows different results. So does any function over a frame of ROWS. */
+const positional = /^(row_number|ntile|lag|lead)$/i;
+
+const windowSql = (scope: Scope, { over, path }: Call): string => {
   if (!over) return '';
+  if (positional.test(path.join('.')) || /^rows/i.test(over.frame)) {
+    requireNoTies(scope, [...over.partition, ...over.order.map(({ value }) => value)]);
+  }
+
   const partition = over.partition.flatMap((each) => comparable(scope, [translate(scope, each)]));
   const clauses = [
     partition.length > 0 ? `PARTITION BY ${partition.join(', ')}` : '',
@@ -100,12 +114,7 @@ const translateCall = (scope: Scope, call: Call): Typed => {
   if (clockType) return clock(scope, name, clockType);
   const builtin = call.over ? undefined : builtins.get(name);
   if (!builtin) return unsupported(`the function ${call.path.join('.')}`);
-
-  const wasInexact = scope.volatility.has('float');
-  const result = builtin(scope, ...args());
-  // Rounding removes the last digits in which sums of floats can differ, so the result is compared.
-  if (name === 'round' && result.type === 'float' && !wasInexact) scope.volatility.delete('float');
-  return result;
+  return builtin(scope, ...args());
 };
 
 type Cast = Extract<Expression, { kind: 'cast' }>;

@@ -300,5 +300,5 @@ it('a translated comparison rounds a datetime to milliseconds below compatibilit
 });
 
 it('STRING_AGG without WITHIN GROUP is marked as having no defined order', () => {
-  expect(translated("STRING_AGG(a, ',')", 'varchar(5)=x').volatility).toContain('order');
+  expect(translated("STRING_AGG(a, ',')", 'varchar(5)=x').columns[0]?.inexact).toEqual(['order']);
 });

@@ -2,7 +2,7 @@ import type { Inexactness, OutputColumn, Scope } from './typed.ts';
 
 // An inexact value in the select list affects only its column. Anywhere else, as in HAVING, it can affect which rows there are.
 
-const kinds: readonly Inexactness[] = ['float', 'spelling'];
+const kinds: readonly Inexactness[] = ['float', 'spelling', 'order'];
 
 /** Notes that the expression being translated depends on this column. */
 export const reading = ({ volatility }: Pick<Scope, 'volatility'>, column: OutputColumn): OutputColumn => {

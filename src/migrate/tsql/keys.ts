@@ -26,6 +26,17 @@ export const keyGroups = (groups: readonly Typed[]): (KeyPart & { readonly sql: 
     ({ coversAllRows }) => coversAllRows,
   );
 
+/** Whether these values include a whole unique key of each of a query's tables. */
+export const coverKeys = (
+  values: readonly Typed[],
+  tables: readonly { readonly columns: readonly Typed[] }[],
+): boolean => {
+  const unique = keyGroups(values).filter(({ isForeign }) => !isForeign);
+  return tables.every(({ columns }) =>
+    columns.some((column) => unique.some(({ sql }) => sql === column.sql)),
+  );
+};
+
 type Equality = { readonly node: Expression; readonly left: Typed; readonly right: Typed };
 
 /** The equalities between two columns that must all hold for a condition to hold. */

@@ -4,7 +4,7 @@ import { orderingSql, translate, translateOrGap } from './expression.ts';
 import { gapType } from './gaps.ts';
 import { groupKeyOf, groupKeySql, isOwnKey, representative, rolledRepresentative } from './grouping.ts';
 import { reading, selected } from './inexact.ts';
-import { keyGroups, keyJoins, keysThrough } from './keys.ts';
+import { coverKeys, keyGroups, keyJoins, keysThrough } from './keys.ts';
 import { quoted } from './names.ts';
 import {
   attempt,
@@ -157,7 +157,15 @@ const groupedScope = (context: Context, { nodes: groupBy, keys, hasRollup }: Gro
     const value = attempt(() => translate(rows, node));
     return value instanceof Error ? undefined : asKey(value);
   };
-  return { ...scopeOf({ ...context, levels: [grouped, ...outer] }), grouped: { key, rows } };
+
+  const scope = { ...scopeOf({ ...context, levels: [grouped, ...outer] }), grouped: { key, rows } };
+  const identifiesRows = (values: readonly Typed[]): boolean =>
+    !hasRollup &&
+    groupBy.every((node) => {
+      const own = attempt(() => translate({ ...scope, volatility: new Set() }, node));
+      return !(own instanceof Error) && values.some(({ sql }) => sql === own.sql);
+    });
+  return { ...scope, identifiesRows };
 };
 
 const hasCompanion = ({ type, companion }: Typed): boolean =>
@@ -246,8 +254,10 @@ const limitSql = (
     const value = translateOrGap(scope, node);
     return shown[columns.findIndex(({ sql }) => sql === value.sql)] ?? value;
   };
+  const values: Typed[] = [];
   const order = orderBy.flatMap((each) => {
     const value = sorted(each.value);
+    values.push(columns[shown.findIndex(({ sql }) => sql === value.sql)] ?? value);
     // Drops constants, which do not affect the order and which PostgreSQL would read as a column position.
     if (/^[-(\d.)]+$/.test(value.sql)) return [];
     return value.type === gapType
@@ -260,7 +270,9 @@ const limitSql = (
       : unsupported('WITH TIES without an order');
   }
 
-  if (order.length === 0) scope.volatility.add('order');
+  // Rows that tie may be exchanged without any effect if they are sorted by everything that they show.
+  const showsOnlySorted = columns.every((column) => values.some(({ sql }) => sql === column.sql));
+  if (!showsOnlySorted && !scope.identifiesRows?.(values)) scope.volatility.add('order');
   return [...(order.length > 0 ? [`ORDER BY ${order.join(', ')}`] : []), `LIMIT ${top}`];
 };
 
@@ -284,7 +296,7 @@ const translateSelect = (outer: Context, select: Select): TranslatedQuery => {
   const from = select.from.map((item) => translateFrom(outer, item));
   const sources = from.flatMap((item) => item.sources);
   const context = { ...outer, levels: [sources, ...outer.levels] };
-  const rows = scopeOf(context);
+  const rows: Scope = { ...scopeOf(context), identifiesRows: (values) => coverKeys(values, sources) };
   const grouping = translateGroupBy(rows, select.groupBy);
   const groups = grouping.keys;
   const scope = groups.length > 0 ? groupedScope(context, grouping) : rows;

@@ -33,15 +33,15 @@ export type Typed = {
 
 /**
  * Why an expression can give different results for the same row: it reads the `clock`, it `generates` a new value on each
- * call, it depends on an unspecified `order` of rows, or it is inexact.
+ * call, or it is inexact.
  */
-export type Volatility = 'clock' | 'generates' | 'order' | Inexactness;
+export type Volatility = 'clock' | 'generates' | Inexactness;
 
 /**
- * How one column can rightly differ between the databases: in the last digits of a computed `float`, or in the `spelling`
- * that a group returns, such as `g1` or `G1`.
+ * How one column can rightly differ between the databases: in the last digits of a computed `float`, in the `spelling`
+ * that a group returns, such as `g1` or `G1`, or because it depends on the `order` of rows that tie.
  */
-export type Inexactness = 'float' | 'spelling';
+export type Inexactness = 'float' | 'spelling' | 'order';
 
 /** A column's place in a unique key, or in a validated foreign key to it. */
 export type KeyPart = {
@@ -88,6 +88,8 @@ export type Scope = Environment & {
    * of the ungrouped rows that aggregates read.
    */
   readonly grouped?: { readonly key: (node: Expression) => Typed | undefined; readonly rows: Scope };
+  /** Whether no two rows of the query have the same values in these expressions, so that they sort without ties. */
+  readonly identifiesRows?: (values: readonly Typed[]) => boolean;
   /** Set for a draft. It collects the expressions that cannot be translated, which then become gaps. */
   readonly gaps?: Set<string> | undefined;
   /** The comparisons that follow a key, and so need no `rtrim`; see `keyJoins`. */

@@ -51,7 +51,7 @@ describe.each(targetVersions)('a plan on PostgreSQL %i', (version) => {
       expect((await update()).stdout).toContain('added column dbo.Grupo.Prazo\n  added table dbo.Lance');
       await cp(plan, `${plan}-checkout`, { recursive: true });
       await expect(lastro('validate', `${plan}-checkout`)).rejects.toThrow(
-        'an earlier version of ddl/10-tables.sql',
+        'ddl/10-tables.sql was edited or removed after the last run',
       );
       await run();
 
@@ -73,16 +73,16 @@ describe.each(targetVersions)('a plan on PostgreSQL %i', (version) => {
       expect(await sql(`SELECT to_regclass('p.ix')::text; ${quotaVersions}`)).toEqual(['p.ix', ...before]);
     }));
 
-  it('names a new table, which a complete cutover leaves behind only once it is excluded', () =>
+  it('names a new table, which a cutover leaves behind only once it is excluded', () =>
     withCopy(async ({ server, update, run, cutover, lastro, plan }) => {
       await server.run(newTable);
 
       expect((await run()).stderr).toContain('lacks dbo.Lance');
       expect((await lastro('validate', plan)).stderr).toContain('lacks dbo.Lance');
-      await expect(cutover('--complete')).rejects.toThrow('lacks dbo.Lance');
+      await expect(cutover()).rejects.toThrow('lacks dbo.Lance');
 
       await update('--exclude', 'Lance');
-      expect((await cutover('--complete')).stdout).toContain('Left behind:\n  table dbo.Lance');
+      expect((await cutover()).stdout).toContain('Excluded by the plan: dbo.Lance');
       await expect(update()).rejects.toThrow('was switched over');
     }));
 
@@ -211,9 +211,8 @@ describe.each(targetVersions)('a plan on PostgreSQL %i', (version) => {
       expect(await read('ddl/10-tables.sql')).toBe(edited);
 
       await rename(join(plan, 'ddl/10-tables.sql.new'), join(plan, 'ddl/10-tables.sql'));
-      expect((await run()).stderr).toMatch(
-        /do not\.\n {2}GRANT SELECT, UPDATE ON p\.grupo TO PUBLIC;\n(?! )/,
-      );
+      expect((await run()).stderr).toBe('');
+      expect(await sql("SELECT has_table_privilege('public', 'p.grupo', 'UPDATE')")).toEqual([true]);
       expect(await sql("SELECT p.grupos(), to_regclass('p.minha')::text")).toEqual([2, 'p.minha']);
     }));
 
@@ -300,13 +299,16 @@ describe.each(targetVersions)('a plan on PostgreSQL %i', (version) => {
     withCopy(async ({ write, read, run, lastro, plan }) => {
       await write(
         'transform/10-venda.sql',
-        'CREATE TABLE venda (cota int PRIMARY KEY REFERENCES cota, centavos bigint)',
+        'CREATE TABLE venda (cota int PRIMARY KEY REFERENCES cota, centavos bigint); INSERT INTO venda VALUES (1)',
       );
       await run();
       await lastro('model', plan);
 
       const model = await read('target-model.md');
       expect(model).toContain('"p.grupo" |o--o{ "p.cota" : "grupo"\n  "p.cota" ||--o{ "p.venda" : "cota"');
+      expect(model.split('## Logical')[0]).toMatch(
+        /## New model\n\n```mermaid\nerDiagram\n.*"p.venda" : "cota"\n {2}"p.venda" {[^{]*$/,
+      );
       expect(model).toContain('| taxa | numeric(10,4) | not null |');
       expect(model).toContain('### `p.venda`\n\nA new table, filled by `transform/10-venda.sql`.\n\n|');
     }));

@@ -7,6 +7,7 @@ it('the migration project transforms, follows a new column, cuts over and goes b
   const { folder, outputs, answers } = await followReadme('migration', [
     `npx lastro sandbox exec source --json 'SELECT g.Codigo, p.IdBem, p.Credito, g.Prazo, g.TaxaAdministracao, g.FundoReserva, g.LanceMinimo
        FROM dbo.Plano p JOIN dbo.Grupo g ON g.Codigo = p.Grupo'`,
+    `npx lastro sandbox exec target --json 'SELECT grupo, id_bem, parcela_centavos FROM simulacao.oferta'`,
     // The README's way to stop the stand-in.
     `kill $(cat stand-ins/sqlserver.pid)
      for _ in $(seq 30); do npx lastro sandbox exec source 'SELECT 1' > /dev/null 2>&1 || { echo stopped; break; }; done`,
@@ -22,16 +23,10 @@ it('the migration project transforms, follows a new column, cuts over and goes b
     );
     return [group, good, parts[0] + parts[1] + parts[2]].join();
   });
-  const offers = saved
-    .trim()
-    .split('\n')
-    .slice(1)
-    .map((line) => line.split(','));
-  expect(offers.map((fields) => [fields[0], fields[1], fields.at(-1)].join()).sort()).toEqual(
-    expected.sort(),
-  );
+  const offers: string[][] = JSON.parse(answers[1]).rows;
+  expect(offers.map((fields) => fields.join()).sort()).toEqual(expected.sort());
 
-  expect(saved).toContain('Automóvel de entrada,3000000,50000,7500,1000,58500');
+  expect(saved).toMatch(/^lastro_change,.*\nchanged,.*Automóvel de entrada,3000000,50000,7500,1000,58500\n$/);
   expect(plans.map((row) => row.at(-1))).toEqual(
     plans.map(([group]) => (group === 'A00060' ? '25.00' : '10.00')),
   );
@@ -40,5 +35,5 @@ it('the migration project transforms, follows a new column, cuts over and goes b
     expect.stringMatching(/migrate\/consorcio\/dbo.Plano\/.*\.copy$/),
   );
   expect(outputs.join()).not.toContain('Warning');
-  expect(answers[1]).toContain('stopped');
+  expect(answers[2]).toContain('stopped');
 });

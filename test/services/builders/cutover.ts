@@ -108,7 +108,7 @@ export const measureFreeze = async (rows: number): Promise<number> => {
   await withCutover(
     script,
     async ({ server, target, cutover, when, frozenRows, migrate, plan }) => {
-      await migrate('plan', '--into', plan, '--name', 'p');
+      await migrate('plan', '--into', plan, '--name', 'p', '--collation', 'all');
       when('freeze', /./, () =>
         server.run(`INSERT INTO dbo.Cota (Id, Numero) SELECT ${guid('-n')}, -n FROM generate_series(1, 10) n;
         UPDATE dbo.Cota SET Nome = 'outra' WHERE Numero BETWEEN 1 AND 10; DELETE FROM dbo.Cota WHERE Numero BETWEEN 11 AND 20`),

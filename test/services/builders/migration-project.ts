@@ -10,7 +10,7 @@ import type { Certificate } from '../../../src/migrate/state/certificate.ts';
 import { openPool } from '../../../src/platform/postgres/pool.ts';
 import { type OwnPostgres, ownPostgres } from '../servers/own-postgres.ts';
 import { runCommand } from './command-line.ts';
-import { type StandInFixture, withMigration } from './sqlserver.ts';
+import { acceptCase, type StandInFixture, standInZone, withMigration } from './sqlserver.ts';
 
 const oldestBin = process.env['LASTRO_TEST_POSTGRES_15'] ?? '/usr/lib/postgresql/15/bin';
 
@@ -19,8 +19,17 @@ export const targetVersions = [18, 15];
 
 let oldest: Promise<OwnPostgres> | undefined;
 
-const asSuperuser = async ({ folder, ownerUrl }: OwnPostgres, sql: string): Promise<void> => {
-  const client = new pg.Client({ host: folder, port: Number(new URL(ownerUrl).port), user: 'postgres' });
+const asSuperuser = async (
+  { folder, ownerUrl }: OwnPostgres,
+  sql: string,
+  database = 'postgres',
+): Promise<void> => {
+  const client = new pg.Client({
+    host: folder,
+    port: Number(new URL(ownerUrl).port),
+    user: 'postgres',
+    database,
+  });
   await client.connect();
   await client.query(sql).finally(() => client.end());
 };
@@ -61,9 +70,14 @@ const projectOf = (fixture: StandInFixture, pool: pg.Pool, url: string) => {
     review,
     lastro,
     env: fixture.env,
-    draft: (...options: string[]) => lastro('plan', '--into', plan, '--name', 'p', ...options),
+    /** Writes the plan, and accepts that text stops ignoring case. */
+    draft: async (...options: string[]) => {
+      const output = await lastro('plan', '--into', plan, '--name', 'p', ...standInZone, ...options);
+      await review(acceptCase);
+      return output;
+    },
     update: (...options: string[]) => lastro('plan', '--update', plan, ...options),
-    run: () => lastro('run', plan),
+    run: (...options: string[]) => lastro('run', plan, ...options),
     validate: async (): Promise<Certificate> =>
       JSON.parse((await lastro('validate', plan, '--json')).stdout).certificate,
     cutover: (...options: string[]) =>
@@ -71,6 +85,10 @@ const projectOf = (fixture: StandInFixture, pool: pg.Pool, url: string) => {
     /** Runs SQL on the target, and returns all values of its rows in one list. */
     sql: async (text: string): Promise<unknown[]> =>
       [await pool.query({ text, rowMode: 'array' })].flat().flatMap(({ rows }) => rows.flat()),
+    asSuperuser: async (text: string): Promise<unknown> =>
+      oldest && url !== fixture.target.url
+        ? asSuperuser(await oldest, text, new URL(url).pathname.slice(1))
+        : pool.query(text),
     read: (path: string) => readFile(join(plan, path), 'utf8'),
     write: async (path: string, text: string): Promise<void> => {
       await mkdir(dirname(join(plan, path)), { recursive: true });

@@ -17,6 +17,14 @@ import type { Config } from '../../../src/platform/config.ts';
 import { type TestDatabase, testDatabase } from '../servers/postgres.ts';
 import { runCommand } from './command-line.ts';
 
+/** The options that name the stand-in's time zone. */
+export const standInZone = ['--time-zone', 'America/Sao_Paulo'];
+
+/** Accepts in a plan that text outside keys stops ignoring case. */
+export const acceptCase = ({ accepted }: Plan): void => {
+  accepted.push({ finding: 'case:*', by: 'the test', reason: 'known' });
+};
+
 /** A target PostgreSQL for a SQL Server migration, with helpers that run `lastro migrate`. */
 export type MigrationFixture = {
   readonly target: TestDatabase;
@@ -30,7 +38,7 @@ export type MigrationFixture = {
   /** Changes plan.json, as a reviewer does. */
   readonly review: (change: (plan: Plan) => void) => Promise<void>;
   /**
-   * Plans a migration named `p` with these options, accepts its data loss findings, then runs and validates
+   * Plans a migration named `p` with these options, accepts its losses and its findings on case and on inexact views, then runs and validates
    * it.
    */
   readonly move: (...options: string[]) => Promise<Certificate>;
@@ -66,8 +74,13 @@ export const openMigrationFrom = async (source: string, given?: Installation): P
     ...{ target, env, plan, migrate, review },
     assess: (options) => assessOn(target.pool, options),
     move: async (...options) => {
-      const losses = (await assessOn(undefined)).findings.filter(({ kind }) => kind === 'loses');
-      await migrate('plan', '--into', plan, '--name', 'p', ...options);
+      const { findings, inventory } = await assessOn(undefined);
+      const views = inventory.filter(({ kind, status }) => kind === 'view' && status === 'moved');
+      const losses = findings.filter(
+        ({ id, kind }) => kind === 'loses' || views.some(({ name }) => id === `view:${name}`),
+      );
+      await migrate('plan', '--into', plan, '--name', 'p', ...standInZone, ...options);
+      await review(acceptCase);
       await review(({ accepted }) =>
         accepted.push(...losses.map(({ id }) => ({ finding: id, by: 'the test', reason: 'known' }))),
       );

@@ -48,6 +48,12 @@ export const migrations: Store<string> = {
 
   write: async (current) => {
     await using _ = await serveScript(current, tables + laterRow);
+
+    // The upgrade step: someone accepts that Nome stops ignoring case.
+    const plan = JSON.parse(String(readFile(current.site, 'inputs/plan/plan.json')));
+    plan.accepted.push({ finding: 'case:*', by: 'Clara', reason: 'Names are compared with lower().' });
+    put(current.site, 'inputs/plan/plan.json', JSON.stringify(plan));
+
     await current.text(...words('migrate run inputs/plan'));
 
     assert.match(await current.text(...words('migrate validate inputs/plan')), /\b3 rows of 1 table/);

@@ -1,9 +1,7 @@
--- The simulator's model. This file runs after every copy, and empties and refills its tables: dropping them would
--- lose the application's grants. After you edit this file, the next run builds the tables again and keeps the grants.
--- protect-existing-tables
-CREATE SCHEMA IF NOT EXISTS simulacao;
+-- The simulator's model. Every run builds it from nothing, and gives the application its grants back.
+CREATE SCHEMA simulacao;
 
-CREATE TABLE IF NOT EXISTS simulacao.grupo (
+CREATE TABLE simulacao.grupo (
   codigo text PRIMARY KEY,
   segmento text NOT NULL,
   prazo_meses integer NOT NULL,
@@ -12,7 +10,7 @@ CREATE TABLE IF NOT EXISTS simulacao.grupo (
 );
 COMMENT ON TABLE simulacao.grupo IS 'A group that has something to sell.';
 
-CREATE TABLE IF NOT EXISTS simulacao.oferta (
+CREATE TABLE simulacao.oferta (
   grupo text REFERENCES simulacao.grupo,
   id_bem integer,
   bem text NOT NULL,
@@ -24,8 +22,6 @@ CREATE TABLE IF NOT EXISTS simulacao.oferta (
   PRIMARY KEY (grupo, id_bem)
 );
 COMMENT ON TABLE simulacao.oferta IS 'A good on sale in a group, with the parts of its monthly instalment before insurance.';
-
-TRUNCATE simulacao.oferta, simulacao.grupo;
 
 INSERT INTO simulacao.grupo
 SELECT DISTINCT grupo, segmento, prazo, indice, vagas FROM consorcio.vtabelavenda;
