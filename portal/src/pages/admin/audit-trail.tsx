@@ -97,6 +97,15 @@ const columns: readonly Column<Entry>[] = [
   },
 ];
 
+/** The resources that stand for a whole collection. */
+const wholeResources: Record<string, string> = {
+  audit: 'Trilha de auditoria',
+  database: 'Banco de dados',
+  export: 'Exportação',
+  people: 'Pessoas',
+  worklist: 'Pendências',
+};
+
 const Subject = ({ by, order, company, resource }: Entry) => {
   if (order)
     return (
@@ -105,5 +114,5 @@ const Subject = ({ by, order, company, resource }: Entry) => {
       </Link>
     );
   if (company) return <span title={resource}>{company.name}</span>;
-  return resource !== by && resource;
+  return resource !== by && (wholeResources[resource] ?? resource);
 };

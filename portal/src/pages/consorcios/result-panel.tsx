@@ -157,11 +157,7 @@ const ChangesWithBid = ({ reduzindoPrazo: shorter, reduzindoParcela: smaller }: 
     return found ? reais(found.parcela) : '–';
   };
   const rows = [
-    ...smaller.parcelas.map(({ mes }) => [
-      `Desde o mês ${mes}`,
-      inMonth(shorter, mes),
-      inMonth(smaller, mes),
-    ]),
+    ...smaller.parcelas.map(({ mes }) => [`Mês ${mes}`, inMonth(shorter, mes), inMonth(smaller, mes)]),
     ['Meses', String(shorter.meses), String(smaller.meses)],
     ['Total pago', reais(shorter.totalPago), reais(smaller.totalPago)],
   ];
@@ -171,7 +167,7 @@ const ChangesWithBid = ({ reduzindoPrazo: shorter, reduzindoParcela: smaller }: 
       items={rows}
       keyOf={([name = '']) => name}
       columns={[
-        { name: 'Parcela', of: ([name]) => name },
+        { name: 'Parcela desde', of: ([name]) => name },
         { name: 'Prazo menor', className: 'number', of: (row) => row[1] },
         { name: 'Parcela menor', className: 'number', of: (row) => row[2] },
       ]}

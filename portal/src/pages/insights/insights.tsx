@@ -228,7 +228,7 @@ const Reasons = ({
   const maxOrders = Math.max(...reasons.map(({ orders }) => orders));
   return (
     <Section title="Por que ficaram sem quórum">
-      {reasons.length === 0 && <p className="soft">Nenhuma ordem ficou sem quórum.</p>}
+      {reasons.length === 0 && <p className="soft">Nenhum motivo contado até agora.</p>}
       <ul className="menu bars">
         {reasons.map(({ reason, orders }) => (
           <li key={reason}>

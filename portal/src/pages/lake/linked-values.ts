@@ -1,4 +1,4 @@
-import { useLocation, useNavigate } from '@tanstack/react-router';
+import { useLocation, useNavigate, useRouter } from '@tanstack/react-router';
 import { useMemo, useState } from 'react';
 import type { Typed } from './parameters.ts';
 
@@ -8,13 +8,10 @@ import type { Typed } from './parameters.ts';
  */
 export const useLinkedValues = () => {
   const navigate = useNavigate();
-  const hash = useLocation({ select: (location) => location.hash });
-  // The router decodes the hash, which would split a value at its `&`.
-  // biome-ignore lint/correctness/useExhaustiveDependencies: read again whenever the hash changes
-  const applied: Typed = useMemo(
-    () => Object.fromEntries(new URLSearchParams(window.location.hash.slice(1))),
-    [hash],
-  );
+  // The router's own hash is decoded, which would split a value at its `&`. The window's is written a moment later.
+  const { history } = useRouter();
+  const hash = useLocation({ select: () => history.location.hash });
+  const applied: Typed = useMemo(() => Object.fromEntries(new URLSearchParams(hash.slice(1))), [hash]);
 
   const [edit, setEdit] = useState({ of: applied, typed: applied });
   const typed = edit.of === applied ? edit.typed : applied;

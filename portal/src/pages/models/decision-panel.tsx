@@ -7,10 +7,10 @@ import { count, instantInWords, shortInstant } from '../../format.ts';
 import { useChange } from '../../parts/action.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { CopyText } from '../../parts/buttons.tsx';
+import { blank, refuse } from '../../parts/checks.ts';
 import { AreaField, SegmentField, TextField } from '../../parts/field.tsx';
 import { Form } from '../../parts/form.tsx';
 import { Panel } from '../../parts/page.tsx';
-import { ProblemNotice } from '../../parts/problem-notice.tsx';
 import { QueryResult } from '../../parts/query-result.tsx';
 import { Section } from '../../parts/section.tsx';
 import { StateWord } from '../../parts/state.tsx';
@@ -212,7 +212,10 @@ const Review = ({ decision: { decisionId, review, referred } }: { decision: Cred
   const { call, may } = useDesk();
   const [text, setText] = useState('');
   const [result, setResult] = useState<string>('upheld');
+  const pointer = review ? '/answer' : '/request';
   const send = useChange(async () => {
+    refuse(blank(pointer, text));
+
     const path = { decisionId };
     if (review)
       await call('POST /v1/decisions/{decisionId}/review/answer', {
@@ -247,7 +250,7 @@ const Review = ({ decision: { decisionId, review, referred } }: { decision: Cred
           </p>
         )}
         {mayAct && (
-          <Form send={send.run} className="stack">
+          <Form send={send.run} problem={send.problem} className="stack">
             {review && (
               <SegmentField
                 label="A decisão"
@@ -258,12 +261,12 @@ const Review = ({ decision: { decisionId, review, referred } }: { decision: Cred
             )}
             <AreaField
               label={review ? 'Resposta ao cliente' : 'O que deve ser visto de novo'}
+              pointer={pointer}
               maxLength={2_000}
               value={text}
               onChange={setText}
             />
-            {send.problem && <ProblemNotice problem={send.problem} />}
-            <Button type="submit" variant="default" loading={send.busy} disabled={text.trim() === ''}>
+            <Button type="submit" variant="default" loading={send.busy}>
               {review ? 'Responder' : 'Pedir revisão'}
             </Button>
           </Form>

@@ -110,7 +110,8 @@ export const operationWords = (
     };
   }
   const unstable = partners.find(({ state }) => state === 'unstable');
-  const [worst] = alerts;
+  const gravest = alerts.filter(({ severity }) => severity === alerts[0]?.severity);
+  const worst = gravest.find(({ silenced, acknowledged }) => !silenced && !acknowledged) ?? gravest[0];
   if (worst)
     return {
       tone: severities[worst.severity].tone,

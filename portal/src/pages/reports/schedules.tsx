@@ -51,7 +51,9 @@ export const Schedules = () => {
             name: 'Relatório',
             of: (schedule) => (
               <>
-                <ScheduleName schedule={schedule} />
+                <div>
+                  <ScheduleName schedule={schedule} />
+                </div>
                 <small>
                   {repeatWords[schedule.every]}, até {lastDay(schedule)}
                   {coveredWords(schedule)} · {reportFormat[schedule.format as keyof typeof reportFormat]}
@@ -69,7 +71,7 @@ export const Schedules = () => {
                   <TechnicalMessage text={failure} />
                 </>
               ) : (
-                instantInWords(next)
+                `Próximo: ${instantInWords(next)}`
               ),
           },
           {

@@ -73,13 +73,16 @@ const withoutFiles = (record: MandateCompany, references: readonly unknown[]): M
 /** A larger state would crowd the record out of the request. Such a proposal reopens in the editor. */
 const maxStateLength = 200_000;
 
-const formOf = <State,>({ origin, draft }: Proposal<State>): ProposalForm | undefined => {
+const formOf = <State,>({ origin, draft }: Proposal<State>, body: object): ProposalForm | undefined => {
   if (!origin) return undefined;
 
   const { keepsState, ...form } = origin;
-  return keepsState && JSON.stringify(draft.state).length <= maxStateLength
-    ? { ...form, content: draft.state }
-    : form;
+  // A file that the proposal does not cite may never have been stored.
+  const cited = JSON.stringify(body);
+  const files = Object.entries(draft.state.files).filter(([reference]) => cited.includes(reference));
+  const content = { ...draft.state, files: Object.fromEntries(files) };
+
+  return keepsState && JSON.stringify(content).length <= maxStateLength ? { ...form, content } : form;
 };
 
 /** Returns a test of whether a rejected proposal entered a value that its paper lacks. Approved entries have none. */
@@ -111,7 +114,9 @@ const useSending = <State,>(
   };
   const send = useChange(async () => {
     await uploads.finish(body);
-    const { id } = await call('POST /v1/mandates/changes', { body: { ...body, form: formOf(proposal) } });
+    const { id } = await call('POST /v1/mandates/changes', {
+      body: { ...body, form: formOf(proposal, body) },
+    });
 
     await draft.forget();
     await navigate({ to: '/empresas/alteracoes/$changeId', params: { changeId: id } });
