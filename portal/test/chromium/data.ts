@@ -8,14 +8,20 @@ import { promote } from '../../../src/models/versions/roles.ts';
 import { transaction } from '../../../src/platform/postgres/pool.ts';
 import { creditLake, creditTables } from '../../../test/models/credit-lake.ts';
 import { openMigrationFixture } from '../../../test/services/builders/sqlserver.ts';
-import { as, button, desk, inaccessible, link, page, verdict } from './fixture.ts';
+import { as, button, desk, inaccessible, link, page, verdict, wrongInEveryLook } from './fixture.ts';
 
 const model = giro(modelKit);
 
 /** Trains two versions of a credit model and promotes the first. */
-const trainTwo = async (): Promise<void> => {
+export const trainTwo = async (): Promise<void> => {
   const lake = await creditLake(desk.db, { from: '2024-12-01', to: '2025-12-31' });
-  const deps = { ...lake, pool: desk.db, clock: () => new Date(), jobs: desk.parts.jobs };
+  const deps = {
+    ...lake,
+    pool: desk.db,
+    clock: () => new Date(),
+    jobs: desk.parts.jobs,
+    refreshSources: async () => {},
+  };
   const { version } = await trainModel(deps, model, { asOf: '2025-10-01', reason: 'teste' });
   const given = { by: 'ana', reason: 'primeira', at: new Date() };
   await transaction(desk.db, (tx) => promote(deps, tx, version, given));
@@ -27,7 +33,7 @@ const trainTwo = async (): Promise<void> => {
 };
 
 /** Makes a credit decision and requests a human review of it. */
-const askForReview = async (): Promise<void> => {
+export const askForReview = async (): Promise<void> => {
   const token = await desk.token('CRD01', 'models:decide');
   const body = {
     applicationId: 'proposta-1',
@@ -96,21 +102,27 @@ INSERT INTO dbo.Grupo VALUES ('G1', 60), ('G2', 80);`,
     await expect(fixture.migrate('run', fixture.plan)).rejects.toThrow();
     await as('Renata Prado', '/migracao');
     await verdict(/^A última execução falhou/).waitFor();
-    await page.getByText(/^Causa: /).waitFor();
+    await page.getByText('Mensagem técnica').waitFor();
     expect(await inaccessible()).toEqual([]);
 
     await fixture.server.pool.query('ALTER SCHEMA away RENAME TO dbo');
     await fixture.migrate('run', fixture.plan);
     await fixture.migrate('validate', fixture.plan);
-    await fixture.close();
+    await verdict('Todas as 2 linhas chegaram, sem perdas').waitFor();
     await as('Renata Prado');
     await link('Migração').click();
-    await verdict('Todas as 2 linhas chegaram, sem perdas').waitFor();
+    await page.getByText('O que o certificado não prova').waitFor();
     expect(await inaccessible()).toEqual([]);
     const downloading = page.waitForEvent('download');
     await button('Baixar certificado').click();
     const download = await downloading;
     expect(download.suggestedFilename()).toBe('vendas.jws');
     expect(await readFile(await download.path(), 'utf8')).toMatch(/^ey[\w-]+\.[\w-]+\.[\w-]+$/);
+
+    await fixture.server.pool.query('ALTER SCHEMA dbo RENAME TO away');
+    await expect(fixture.migrate('run', fixture.plan)).rejects.toThrow();
+    await fixture.close();
+    await page.getByText('Este certificado é de um estado anterior').waitFor();
+    expect(await wrongInEveryLook('outdated-certificate')).toEqual([]);
   });
 };

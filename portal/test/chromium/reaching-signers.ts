@@ -117,7 +117,7 @@ export const reachingSignerTests = (): void => {
     await page.getByLabel('Área', { exact: true }).selectOption('Outra área…');
     await page.getByLabel('Código da área').fill('NADA1');
     await button('Usar esta área').click();
-    await page.getByText('Não há área com este código.').waitFor();
+    await page.getByText('Não há área com este código.', { exact: true }).waitFor();
     expect.soft(await inaccessible()).toEqual([]);
     await page.getByLabel('Código da área').fill('CTA01');
     await page.keyboard.press('Enter');

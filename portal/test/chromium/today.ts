@@ -67,7 +67,7 @@ export const todayTests = (): void => {
     await page.getByText('Recusada por Bruno Tavares: O teto é 200 mil').waitFor();
     await correct('O teto é 200 mil');
     expect(await box('Outorgado 1').getByLabel('Nome').inputValue()).toBe('Tiago Leite');
-    expect(await page.getByLabel('Valor máximo').inputValue()).toBe('300.000,00');
+    expect(await page.getByLabel('Valor máximo').inputValue()).toBe('300.000');
     expect(await inaccessible()).toEqual([]);
     await page.getByLabel('Valor máximo').fill('200.000');
     const corrected = await send();
