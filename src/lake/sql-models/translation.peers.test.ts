@@ -228,7 +228,7 @@ SELECT inicio FROM result ORDER BY inicio DESC`;
         'consulta/nan.sql': 'SELECT sum(id) AS n FROM consulta.fonte WHERE taxa > 5',
       },
     );
-    await folder.put('consulta.fonte', 'SELECT 7 AS id, 0 / 0 AS taxa');
+    await folder.put('consulta.fonte', "SELECT 7 AS id, 'nan'::DOUBLE AS taxa");
     await folder.run();
 
     expect(await fixture.rows('consulta.nan', 'n, typeof(n) AS type')).toEqual([{ n: '7', type: 'BIGINT' }]);
