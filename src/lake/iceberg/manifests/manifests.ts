@@ -288,10 +288,10 @@ export const summarizePartitions = (
       if (min === null || compareValues(value, min) < 0) min = value;
       if (max === null || compareValues(value, max) > 0) max = value;
     }
-    const isFloat = column.type === 'float' || column.type === 'double';
     return {
       containsNull: values.includes(null),
-      ...(isFloat ? { containsNan: values.some(isNan) } : {}),
+      // Optional in the specification, but Spark cannot read the table `all_manifests` without it.
+      containsNan: values.some(isNan),
       ...(min === null ? {} : { lower: encodeValue(column.type, min) }),
       ...(max === null ? {} : { upper: encodeValue(column.type, max) }),
     };
