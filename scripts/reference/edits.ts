@@ -2,8 +2,11 @@ import { consolidationEffects } from '../../src/consolidate/edit-effects.ts';
 import { sqlFileEffects } from '../../src/lake/sql-models/sql-file/edit-effects.ts';
 import { recipeColumnEffects, recipeEffects } from '../../src/load/recipe/edit-effects.ts';
 import { type AreaEffect, areaEffects } from '../../src/mandates/model/area-effects.ts';
+import { logicalSourceEffects } from '../../src/pipelines/cdc/pg-logical.ts';
+import { databaseSourceEffects } from '../../src/pipelines/database/database-source.ts';
+import { csvFileEffects } from '../../src/pipelines/definition/csv-file.ts';
+import * as pipelines from '../../src/pipelines/definition/edit-effects.ts';
 import { goldEffects } from '../../src/pipelines/definition/gold-effects.ts';
-import * as pipelines from '../../src/pipelines/edit-effects.ts';
 import type { EditEffect } from '../../src/shared/edit-effect.ts';
 import { deskEditBlocks } from './desk-edits.ts';
 import { code, page, table } from './markdown.ts';
@@ -27,9 +30,9 @@ const effects: Record<EditEffect, [title: string, meaning: string]> = {
 const kinds: Record<string, Readonly<Record<string, EditEffect>>> = {
   Pipeline: pipelines.pipelineEffects,
   'HTTP source': pipelines.httpSourceEffects,
-  '`csvFile`': pipelines.csvFileEffects,
-  'Database source': pipelines.databaseSourceEffects,
-  'Logical replication source': pipelines.logicalSourceEffects,
+  '`csvFile`': csvFileEffects,
+  'Database source': databaseSourceEffects,
+  'Logical replication source': logicalSourceEffects,
   'Stream source': pipelines.streamSourceEffects,
   'Custom source': pipelines.customSourceEffects,
   Windows: pipelines.windowEffects,

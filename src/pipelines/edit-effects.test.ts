@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest';
 import type { EditEffect } from '../shared/edit-effect.ts';
-import { pgLogicalSource } from './cdc/pg-logical.ts';
-import { tableSource } from './database/database-source.ts';
+import { logicalSourceEffects, pgLogicalSource } from './cdc/pg-logical.ts';
+import { databaseSourceEffects, tableSource } from './database/database-source.ts';
 import { secret } from './define.ts';
-import { csvFile } from './definition/csv-file.ts';
+import { csvFile, csvFileEffects } from './definition/csv-file.ts';
 import type { Pipeline } from './definition/declaration.ts';
+import * as declared from './definition/edit-effects.ts';
 import { addressHash, declaredStart } from './definition/fetched-as.ts';
 import { checkHash, layoutHash, requestHash, silverHash } from './definition/fingerprints.ts';
-import * as effects from './edit-effects.ts';
 import { isRedefined } from './runs.ts';
 
 type Fields = Record<string, unknown>;
@@ -47,6 +47,8 @@ const edits: Fields = {
 };
 
 /** Each kind of definition, as a function of its edited fields. */
+const effects = { ...declared, csvFileEffects, databaseSourceEffects, logicalSourceEffects };
+
 const kinds: Record<keyof typeof effects, (fields: Fields) => Pipeline> = {
   pipelineEffects: pipelineWith,
   httpSourceEffects: (fields) => pipelineWith({ source: { ...http, ...fields } }),
