@@ -25,7 +25,9 @@ export const trainTwo = async (): Promise<void> => {
   const { version } = await trainModel(deps, model, { asOf: '2025-10-01', reason: 'teste' });
   const given = { by: 'ana', reason: 'primeira', at: new Date() };
   await transaction(desk.db, (tx) => promote(deps, tx, version, given));
-  await trainModel(deps, model, { asOf: '2025-12-01', reason: 'teste' });
+  const rule = { field: 'atrasos_12m', above: 2, reason: 'Há muitos atrasos.', source: 'bureau' };
+  const stricter = { ...model, knockOuts: { atrasos: { ...rule, action: 'refuse' } } } as const;
+  await trainModel(deps, stricter, { asOf: '2025-12-01', reason: 'teste' });
 
   // Closing deletes the tables' files, so the server's catalog must not list them any more.
   for (const table of creditTables) await dropTable(lake.lake, table);
@@ -61,7 +63,7 @@ export const askForReview = async (): Promise<void> => {
 };
 
 export const dataTests = (): void => {
-  it('lets a user answer a credit review, promote a model version and roll it back', {
+  it('lets a user answer a credit review, promote a model version, change its cut-off and roll it back', {
     tags: ['long'],
   }, async () => {
     await trainTwo();
@@ -79,9 +81,22 @@ export const dataTests = (): void => {
     const despite = dialog.getByLabel(/^Promover mesmo assim/);
     if (await despite.isVisible()) await despite.check();
     await dialog.getByLabel('Por quê').fill('Comitê de 16/12');
+    await dialog.getByText(/Recusa se atrasos_12m é maior que 2/).waitFor();
     expect(await inaccessible()).toEqual([]);
     await dialog.getByRole('button', { name: 'Promover', exact: true }).click();
     await page.getByText(/^Versão 2, em produção/).waitFor();
+
+    await button('Mudar o corte').click();
+    const form = page.getByRole('dialog', { name: 'Mudar o ponto de corte?' });
+    await form.getByText('Taxa de aprovação', { exact: true }).first().click();
+    await form.getByRole('button', { name: 'Mudar', exact: true }).click();
+    await form.getByText('Escreva uma porcentagem de 1 a 100').first().waitFor();
+    await form.getByLabel('Propostas a aprovar, em %').fill('40');
+    await form.getByLabel('Por quê').fill('Menos risco');
+    await form.getByText('Perdem', { exact: true }).waitFor();
+    expect(await inaccessible()).toEqual([]);
+    await form.getByRole('button', { name: 'Mudar', exact: true }).click();
+    await form.waitFor({ state: 'detached' });
 
     await button('Voltar à anterior').click();
     await page.getByLabel('Por quê').fill('Erro no cadastro');

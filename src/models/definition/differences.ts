@@ -23,9 +23,18 @@ const compare = (path: readonly string[], before: unknown, after: unknown): Diff
   return isDeepStrictEqual(before, after) ? [] : [{ field: path.join('.'), before, after }];
 };
 
-/** The place of an imported model's file does not count, because a version stores the file itself. */
+/**
+ * The place of an imported model's file does not count, because a version stores the file itself. A first knock-out rule
+ * is a field of its own, like any later one.
+ */
 const comparable = ({ checked: _, onnx, ...rest }: ModelDeclaration & { checked?: true }): unknown =>
-  JSON.parse(JSON.stringify({ ...rest, onnx: onnx && { learnedUntil: onnx.learnedUntil } }));
+  JSON.parse(
+    JSON.stringify({
+      ...rest,
+      knockOuts: rest.knockOuts ?? {},
+      onnx: onnx && { learnedUntil: onnx.learnedUntil },
+    }),
+  );
 
 /** Returns the fields in which two definitions differ, in alphabetical order. */
 export const differencesOf = (before: ModelDeclaration, after: ModelDeclaration): Difference[] =>

@@ -36,9 +36,9 @@ const figuresOf = ({ before, after, comparison }: CreditModelEffect): Figure[] =
 type SwapSet = NonNullable<CreditModelEffect['swapSet']>;
 
 const swapRows = [
-  { key: 'swappedOut', name: 'Perdem a aprovação' },
-  { key: 'swappedIn', name: 'Ganham a aprovação' },
-  { key: 'kept', name: 'Seguem aprovadas' },
+  { key: 'swappedOut', name: 'Perdem' },
+  { key: 'swappedIn', name: 'Ganham' },
+  { key: 'kept', name: 'Mantêm' },
 ] as const;
 
 const defaultWords = ({ loans, defaults }: SwapSet['recent']['kept']): string =>
@@ -51,7 +51,7 @@ const Swaps = ({ swapSet: { recent, matured } }: { swapSet: SwapSet }) => (
       items={swapRows}
       keyOf={({ key }) => key}
       columns={[
-        { name: 'Quem muda', of: ({ name }) => name },
+        { name: 'Aprovação', of: ({ name }) => name },
         { name: 'Propostas', className: 'number', of: ({ key }) => count(recent[key].applications) },
         {
           name: 'Inadimplência',

@@ -62,8 +62,8 @@ export const CutOff = ({ model }: { model: CreditModel }) => {
       }
     >
       <p className="soft">
-        Propostas com {count(model.cutOff)} pontos ou mais são aprovadas
-        {model.knockOuts ? ', se atendem às regras eliminatórias' : ''}.
+        Propostas com {count(model.cutOff)} pontos ou mais são aprovadas, salvo as que uma regra recusa ou
+        encaminha a uma pessoa.
       </p>
       <Unfair words={model.warningWords} />
       {isOpen && <ChangeCutOff model={model} version={model.champion.number} close={() => setOpen(false)} />}
