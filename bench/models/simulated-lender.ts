@@ -43,7 +43,7 @@ const drawBook = ({ connection }: DuckSession, { loans, odds, fails = false }: S
         5000 + 10000 * random() AS _valor, ${variables.map(({ name }) => `${normalSql} AS ${name}`).join(', ')}
       FROM range(${Math.round((60 * loans) / approvedShare / signedShare)})
     ), decided AS MATERIALIZED (
-      SELECT *, ${fails} AND _dia >= '${trainedAsOf}' AS changed, 0.8 * x + 0.6 * ${normalSql} < 0.674 AS _decidida, random() < ${signedShare} AS signs,
+      SELECT *, ${fails} AND _dia > '${trainedAsOf}' AS changed, 0.8 * x + 0.6 * ${normalSql} < 0.674 AS _decidida, random() < ${signedShare} AS signs,
         _dia + floor(21 * random())::INT AS signed, 90 + floor(275 * random() ^ 1.3)::INT AS age, floor(46 * random())::INT AS delay,
         random() < 1 / (1 + exp(2.7 - if(changed, 0, 0.9 * x + 0.6 * y + 0.4 * z) - if(_dia >= '${trainedAsOf}', ln(${odds}), 0))) AS defaults
       FROM applications
