@@ -79,13 +79,15 @@ export const workListTests = (): void => {
     expect(await page.getByText(/Vencido|Renovação do mandato/).count()).toBe(0);
     await tab('Por ato e valor');
     await page.getByRole('table', { name: 'Quem assina' }).waitFor();
-    expect(await page.getByRole('table', { name: 'Quem assina' }).getByRole('rowheader').count()).toBe(2);
+    expect(await page.getByRole('table', { name: 'Quem assina' }).getByRole('rowheader').count()).toBe(3);
     expect(await inaccessible()).toEqual([]);
 
     await button('Ver em outra data').click();
     await page.getByLabel('Ver como estava em').fill(date(inDays(-30)));
     await page
-      .getByRole('row', { name: /ou sem valor.*Dois entre Marta Viana, Nuno Teles e Olga Brito/ })
+      .getByRole('row', {
+        name: /^Regra geral.*ou sem valor.*Dois entre Marta Viana, Nuno Teles e Olga Brito/,
+      })
       .waitFor();
     expect(await inaccessible()).toEqual([]);
     await button('Declaração de poderes').click();
