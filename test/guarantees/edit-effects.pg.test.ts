@@ -127,7 +127,8 @@ it('an edit of each field of a derived table has its listed effect, and gives a 
   };
   expect(
     Object.fromEntries(Object.keys(goldFields).map((field) => [field, effectOn(`gold.${field}_field`)])),
-  ).toEqual(goldEffects);
+    // Only a change to or from Trino's dialect rebuilds a table, and this edit is to DuckDB's.
+  ).toEqual({ ...goldEffects, dialect: 'later-runs' });
   for (const { field, table } of sqlFiles) {
     expect(sqlFileEffects, table).toHaveProperty(field, effectOn(table));
   }

@@ -183,7 +183,9 @@ export const applyEdit = (definitions: Definitions, edit: Edit, unique: string):
     return { ...definitions, derived: [...derived, { ...edit.add, name: `n${unique}` }] };
   }
   if ('source' in edit) {
-    return { ...definitions, source: { ...source, ...edit.source } };
+    // A table remembers a mask whose declaration is removed, so it differs from a fresh one on purpose.
+    const isMasked = source.isMasked || edit.source.isMasked;
+    return { ...definitions, source: { ...source, ...edit.source, isMasked } };
   }
   if ('zone' in edit) {
     return { ...definitions, zone: edit.zone };
