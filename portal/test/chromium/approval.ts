@@ -2,7 +2,17 @@ import { expect, it } from 'vitest';
 import type { MandateChange } from '../../../src/client/openapi.ts';
 import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
 import { paperFile } from '../sample-papers.ts';
-import { as, button, desk, go, inaccessible, page, showOnLaptop, verdict, wrongInEveryLook } from './fixture.ts';
+import {
+  as,
+  button,
+  desk,
+  go,
+  inaccessible,
+  page,
+  showOnLaptop,
+  verdict,
+  wrongInEveryLook,
+} from './fixture.ts';
 
 const cnpj = cnpjNumber(87);
 const name = 'Móveis Vale do Cedro Ltda';
