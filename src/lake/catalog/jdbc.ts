@@ -1,12 +1,10 @@
 import type { Db } from '../../platform/postgres/pool.ts';
-import type { Catalog, CatalogEntry, LakeView, Swap, TableName } from '../iceberg/catalog.ts';
+import type { Catalog, CatalogEntry, LakeView, LocatedTable, Swap, TableName } from '../iceberg/catalog.ts';
 
 /**
  * The `catalog_name` in the catalog's PostgreSQL rows. Other engines must be configured with the same name.
  */
 const name = 'lastro';
-
-type Row = { table_namespace: string; table_name: string; metadata_location: string };
 
 /**
  * The Iceberg JDBC catalog in PostgreSQL, stored in the same tables as Java's `JdbcCatalog`, schema version
@@ -14,16 +12,10 @@ type Row = { table_namespace: string; table_name: string; metadata_location: str
  * never reused, so a statement that arrives late or twice changes nothing.
  */
 export const jdbcCatalog = ({ db }: { readonly db: Db }): Catalog => ({
-  list: async (namespace) => {
-    const { rows } = await db.query<Row>(
-      `SELECT table_namespace, table_name, metadata_location FROM iceberg_tables
-        WHERE catalog_name = $1 AND (iceberg_type = 'TABLE' OR iceberg_type IS NULL)
-          AND ($2::text IS NULL OR table_namespace = $2)
-        ORDER BY table_namespace, table_name`,
-      [name, namespace ?? null],
-    );
-    return rows.map((row) => ({ namespace: row.table_namespace, name: row.table_name }));
-  },
+  list: async (namespace) =>
+    (await locatedTables(db, namespace)).map((table) => ({ namespace: table.namespace, name: table.name })),
+
+  locations: () => locatedTables(db),
 
   // Views are stored in Lastro's own `lake_views` table. Iceberg has a view format, but neither Trino nor
   // Athena reads it from a JDBC catalog.
@@ -35,7 +27,7 @@ export const jdbcCatalog = ({ db }: { readonly db: Db }): Catalog => ({
   },
 
   load: async (table, tx): Promise<CatalogEntry | null> => {
-    const { rows } = await (tx ?? db).query<Pick<Row, 'metadata_location'>>(
+    const { rows } = await (tx ?? db).query<{ metadata_location: string }>(
       `SELECT metadata_location FROM iceberg_tables
         WHERE catalog_name = $1 AND table_namespace = $2 AND table_name = $3
           AND (iceberg_type = 'TABLE' OR iceberg_type IS NULL)`,
@@ -46,6 +38,17 @@ export const jdbcCatalog = ({ db }: { readonly db: Db }): Catalog => ({
 
   swap: async (table, swap, tx) => swapRow(tx ?? db, table, swap),
 });
+
+const locatedTables = async (db: Db, namespace?: string): Promise<LocatedTable[]> => {
+  const { rows } = await db.query<LocatedTable>(
+    `SELECT table_namespace AS namespace, table_name AS name, metadata_location AS "metadataLocation" FROM iceberg_tables
+      WHERE catalog_name = $1 AND (iceberg_type = 'TABLE' OR iceberg_type IS NULL)
+        AND ($2::text IS NULL OR table_namespace = $2)
+      ORDER BY table_namespace, table_name`,
+    [name, namespace ?? null],
+  );
+  return rows;
+};
 
 const swapRow = async (db: Db, table: TableName, { from, to }: Swap): Promise<'done' | 'conflict'> => {
   const key = [name, table.namespace, table.name];

@@ -16,6 +16,8 @@ export type CatalogEntry = {
   readonly published?: string;
 };
 
+export type LocatedTable = TableName & { readonly metadataLocation: string };
+
 export type Swap = {
   /** The expected current entry; null to create the table. */
   readonly from: CatalogEntry | null;
@@ -44,6 +46,8 @@ export type Catalog = {
   /** True if the catalog rejects `tx`, so that nothing else can be committed atomically with a table. */
   readonly alone?: true;
   readonly list: (namespace?: string) => Promise<TableName[]>;
+  /** Every table with its metadata location. Absent if that takes a request for each table. */
+  readonly locations?: () => Promise<LocatedTable[]>;
   /** Lists the lake's views. Absent if the catalog does not store views. */
   readonly views?: () => Promise<LakeView[]>;
   readonly load: (table: TableName, tx?: Tx) => Promise<CatalogEntry | null>;

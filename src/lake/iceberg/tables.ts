@@ -4,7 +4,14 @@ import { ExpectedError } from '../../platform/errors.ts';
 import type { Tx } from '../../platform/postgres/pool.ts';
 import type { Store } from '../../platform/store/store.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
-import { type Catalog, formatTableName, isLakeTable, parseTableName, type TableName } from './catalog.ts';
+import {
+  type Catalog,
+  formatTableName,
+  isLakeTable,
+  type LocatedTable,
+  parseTableName,
+  type TableName,
+} from './catalog.ts';
 import { type Change, commitChange, committedAs, removeNothing, rewriteFiles, toTable } from './changes.ts';
 import { commitTable, loadCurrent, requireCurrent, writeMetadata } from './commit.ts';
 import { indexDeletes, rowsIn } from './deletes.ts';
@@ -58,6 +65,16 @@ export const requireTransactions = ({ catalog }: Lake, work: string): void => {
 
 export const listTables = async (lake: Pick<Lake, 'catalog'>, namespace?: string): Promise<TableName[]> =>
   (await lake.catalog.list(namespace)).filter(isLakeTable);
+
+export const locateTables = async ({ catalog }: Pick<Lake, 'catalog'>): Promise<LocatedTable[]> => {
+  if (catalog.locations) return (await catalog.locations()).filter(isLakeTable);
+
+  const located = await mapSettled(await listTables({ catalog }), 4, async (name) => {
+    const entry = await catalog.load(name);
+    return entry ? [{ ...name, metadataLocation: entry.metadataLocation }] : [];
+  });
+  return located.flat();
+};
 
 /** Loads a table, or returns null if it does not exist. With `tx`, it sees that transaction's own commits. */
 export const findTable = async (lake: Lake, name: string, tx?: Tx): Promise<Table | null> => {

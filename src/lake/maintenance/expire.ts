@@ -15,7 +15,7 @@ import {
   withSnapshots,
 } from '../iceberg/retention.ts';
 import type { Lake, Table } from '../iceberg/table.ts';
-import { listTables, loadTable } from '../iceberg/tables.ts';
+import { loadTable, locateTables } from '../iceberg/tables.ts';
 import {
   clearReleased,
   deleteFiles,
@@ -259,10 +259,10 @@ const liveKeys = async (
 
 const requireOwnFolder = async (lake: Lake, metadata: TableMetadata, own: string): Promise<void> => {
   const folder = folderKey(lake, metadata);
-  for (const other of await listTables(lake)) {
-    if (formatTableName(other) === own) continue;
-    const entry = await lake.catalog.load(other);
-    if (entry && keyOf(lake.store, entry.metadataLocation)?.startsWith(folder)) {
+  for (const other of await locateTables(lake)) {
+    const isInside = keyOf(lake.store, other.metadataLocation)?.startsWith(folder);
+    // The caller's transaction may have dropped that table.
+    if (isInside && formatTableName(other) !== own && (await lake.catalog.load(other))) {
       throw new Error(
         `table ${formatTableName(other)} is inside the folder of ${own} (${metadata.location}); its files cannot be distinguished from orphan files, so nothing was removed`,
       );

@@ -2,7 +2,7 @@ import { mapSettled } from '../../platform/concurrency.ts';
 import { requireCurrentDatabase } from '../../platform/journal/state.ts';
 import { keyOf } from '../iceberg/io.ts';
 import type { Lake } from '../iceberg/table.ts';
-import { listTables } from '../iceberg/tables.ts';
+import { locateTables } from '../iceberg/tables.ts';
 
 // A file that no table refers to any more is "released": it is recorded with the current time, and deleted
 // once the recovery window has passed. The records are in the catalog's database, so a restore rolls them
@@ -67,10 +67,8 @@ const inGroups = async (
     await work(keys.slice(at, at + keysAtOnce).map((key) => key.slice(folder.length)));
 };
 
-const metadataKeys = async (lake: Lake): Promise<string[]> => {
-  const entries = await mapSettled(await listTables(lake), 4, (name) => lake.catalog.load(name));
-  return entries.flatMap((entry) => (entry && keyOf(lake.store, entry.metadataLocation)) ?? []);
-};
+const metadataKeys = async (lake: Lake): Promise<string[]> =>
+  (await locateTables(lake)).flatMap(({ metadataLocation }) => keyOf(lake.store, metadataLocation) ?? []);
 
 /**
  * Returns the folders of dropped tables: they have files recorded as unreferenced, but no table in the
