@@ -53,16 +53,27 @@ export const refuseRenamedEvents = async (
   }
 };
 
-/** Returns the tables whose entry workers have seen, and that this process's settings lack. */
+/**
+ * Returns the tables whose entry workers have seen, and that this process's settings lack. A stored schedule that the entry
+ * hid still loads such a table, so that table counts only if another entry is taking over its `domains`.
+ */
 export const formerEntries = async (
   db: Db,
   settings: Pick<Config, 'LASTRO_CONSOLIDATIONS'>,
+  domains: string | undefined,
 ): Promise<string[]> => {
   const scheduled = await scheduledConsolidations(db, settings);
+  const withoutDomains = scheduled.filter(
+    ({ isDeclared, input }) => !isDeclared && input.domains === undefined,
+  );
+  const [all, stored] = [scheduled, withoutDomains].map((each) => each.map(({ input }) => input.table));
+
   const { rows } = await db.query<{ name: string }>(
-    `SELECT table_name AS name FROM declared_tables WHERE owner = 'consolidation' AND NOT is_kept AND table_name <> ALL ($1)
+    `SELECT table_name AS name FROM declared_tables WHERE owner = 'consolidation' AND NOT is_kept
+       AND (table_name <> ALL ($1) OR table_name = ANY ($2)
+         AND EXISTS (SELECT FROM runs WHERE kind = $3 AND subject = table_name AND input ->> 'domains' = $4))
        AND table_name IN (SELECT table_namespace || '.' || table_name FROM iceberg_tables)`,
-    [scheduled.map(({ input }) => input.table)],
+    [all, stored, pipeline, domains],
   );
   return rows.map(({ name }) => name);
 };

@@ -80,12 +80,9 @@ export const runOnce = (
   return withDeps(context, options, async (deps) => {
     const progress = openProgress(context.stderr);
     try {
-      const former = options.hasEntry ? await formerEntries(deps.pool, context.config()) : [];
-      await refuseRenamedEvents(
-        deps,
-        { ...request.input, table: started.table, source: started.source.url },
-        former,
-      );
+      const input = inputOf(started.source.url, started.table, options);
+      const former = options.hasEntry ? await formerEntries(deps.pool, context.config(), input.domains) : [];
+      await refuseRenamedEvents(deps, input, former);
 
       const { schemas, schemaPath } = await chooseSchemas(deps, started.table, options);
       const consolidated = await consolidate(
