@@ -368,6 +368,24 @@ it('loads a new pipeline after the one that it links to, and before its readers'
   expect(await pass()).toMatchObject({ exitCode: 0, ran: [] });
 });
 
+it('runs a failed pipeline again as soon as its file is corrected', async () => {
+  const define = (field: string) =>
+    lake.put(
+      'config/pipelines/lojas.mjs',
+      `export default ({ definePipeline }) => definePipeline({
+        name: 'lojas', about: 'Shops', windows: [{ every: 'day', from: '${daysAgo(9)}', cron: '* * * * *' }],
+        source: { kind: 'http', base: { env: 'SHOP_URL', default: 'http://127.0.0.1:9' }, path: '/{from:date}/{to:date}' },
+        silver: { columns: { dia: { type: 'date' }, v: { type: 'long', from: '${field}' } }, key: ['dia'] },
+      });`,
+    );
+  await define('loja');
+  expect(await lastro(['pipeline', 'run', 'lojas'], env)).toMatchObject({ exitCode: 1 });
+
+  await define('bruto');
+
+  expect(await pass()).toMatchObject({ exitCode: 0, ran: ['pipeline lojas done'] });
+});
+
 it('is incomplete if DynamoDB denies the default table, and there is no desk to archive', async () => {
   await using dynamoDb = createServer((_, response) =>
     response

@@ -272,6 +272,23 @@ describe('lastro pipeline', () => {
     expect((await call('status', 'rates')).stdout).not.toContain('never planned');
   });
 
+  it('a full list that loses most of its rows loads only with the option that its error names', async () => {
+    await writeFile(
+      join(folder(), 'todas.mjs'),
+      `export default ({ definePipeline }) => definePipeline({
+        name: 'todas', about: 'All rates', windows: { full: true, every: 'day' },
+        source: { kind: 'http', base: { env: 'RATES_URL', default: 'http://127.0.0.1:9' }, path: '/?from=2000&to=2100&page=1', records: 'items' },
+        silver: { columns: { date: { type: 'date' } }, key: ['date'] },
+      });`,
+    );
+    rates = { '2024-01-01': '1', '2024-01-02': '2', '2024-01-03': '3' };
+    await call('run', 'todas');
+    rates = { '2024-01-01': '1' };
+
+    await expect(call('run', 'todas', '--refill')).rejects.toThrow('--max-shrink 100%');
+    expect((await call('run', 'todas', '--refill', '--max-shrink', '100%')).stdout).toContain('2 removed');
+  });
+
   it('explains the expected arguments on invalid usage', async () => {
     await expect(call('run')).rejects.toThrow('--all');
     await expect(call('run', 'nope')).rejects.toThrow('unknown pipeline "nope"');
