@@ -3,6 +3,7 @@ import type { StoredObject } from '../../platform/store/store.ts';
 import { formatTableName, parseTableName } from '../iceberg/catalog.ts';
 import { commitTable } from '../iceberg/commit.ts';
 import { keyOf, normalLocation, readManifest, readManifestList } from '../iceberg/io.ts';
+import { describedFileKey } from '../iceberg/key-hash-files.ts';
 import { manifestConcurrency } from '../iceberg/live-files.ts';
 import type { ManifestFile } from '../iceberg/manifests/manifests.ts';
 import type { Snapshot, TableMetadata } from '../iceberg/metadata.ts';
@@ -228,7 +229,7 @@ export const listUnreferenced = async (
   await requireOwnFolder(lake, table.metadata, formatTableName(table.name));
   const live = await liveKeys(lake, table);
   const files = listed.flatMap((file): UnreferencedFile[] => {
-    if (live.has(file.key)) return [];
+    if (live.has(describedFileKey(folder, file.key))) return [];
     const record = released.get(file.key);
     released.delete(file.key);
     return [{ ...file, state: record ? (record.isDue ? 'due' : 'released') : 'new' }];

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { allRows, quoteName, type RowObject, withoutOptimizers } from '../../platform/duckdb/session.ts';
+import { quoteName } from '../../platform/duckdb/session.ts';
 import { rowsIn } from '../iceberg/deletes.ts';
 import { currentSnapshot } from '../iceberg/metadata.ts';
 import { predicateSql } from '../iceberg/scan/predicate.ts';
@@ -8,7 +8,9 @@ import type { Table } from '../iceberg/table.ts';
 import { isJoinable, type RewriteDeps } from '../maintenance/compact.ts';
 import { inFewestGroups } from '../maintenance/matching-files.ts';
 import { scanGroups, scanRanges } from '../scan.ts';
+import { joinToKeys } from './join-to-keys.ts';
 import { keyFilters } from './key-filters.ts';
+import { openKeyHashes } from './key-hashes.ts';
 import { type ReplaceRequest, type RowReplacement, replaceRows } from './replace-rows.ts';
 
 export type UpsertKeys = {
@@ -61,7 +63,9 @@ export const openUpsert = async (deps: RewriteDeps, table: Table, request: Upser
   const isFiltered = keys !== 'all' && currentSnapshot(table.metadata) !== null;
   const { ranges = [], values = [] } = isFiltered ? await keyFilters(deps.session, table, key, keys) : {};
   const possible = await planFiles(deps.lake, table, { filter: [...ranges, ...values] });
-  const plan = isFiltered ? await withoutMissedFiles(deps, possible, request) : possible;
+  const { plan, saveHashes }: Search = isFiltered
+    ? await withoutMissedFiles(deps, table, possible, request)
+    : { plan: possible };
   await using held = new AsyncDisposableStack();
   const selected = columns ? listOf([...new Set([...key, ...columns]), fileColumn, rowColumn]) : '*';
   const inRange = ranges.length > 0 ? ` WHERE ${predicateSql(plan.schema, ranges)}` : '';
@@ -89,6 +93,7 @@ export const openUpsert = async (deps: RewriteDeps, table: Table, request: Upser
       ...(mergeSmallFiles ? gatheredFiles(deps, await planFiles(deps.lake, table)) : []),
     ];
     const { table: target = table, remove = matched } = rows;
+    await saveHashes?.();
     return { table, ...(await replaceRows(deps, { ...rows, table: target, plan, remove, rewrite })) };
   };
   return { matched, write, [Symbol.asyncDispose]: () => owned.disposeAsync() };
@@ -103,27 +108,27 @@ export const findByKey = (
 
 const listOf = (names: readonly string[]): string => names.map(quoteName).join(', ');
 
-/** DuckDB assumes that a key range is selective, and would build the join's hash table from the table instead of the keys. */
-const joinToKeys = ({ session: { connection } }: RewriteDeps, sql: string): Promise<RowObject[]> =>
-  withoutOptimizers(connection, ['build_side_probe_side', 'join_order'], () => allRows(connection, sql));
-
 /** Below this many rows, a second query costs more than it can save. */
 const minSearchedRows = 200_000;
 
+/** `saveHashes` makes the next search cheaper. A caller that only reads leaves it alone. */
+type Search = { readonly plan: ScanPlan; readonly saveHashes?: () => Promise<void> };
+
 /**
- * Leaves out the files that have none of the keys, by reading their key columns alone. Statistics cannot skip a file for
+ * Leaves out the files that have none of the keys, by reading their key hashes or key columns alone. Statistics cannot skip a file for
  * random keys, although new rows and recent corrections match no old file. If the oldest tenth of the rows has a match,
  * the changes are taken to be scattered over all files, and the search ends.
  */
 const withoutMissedFiles = async (
   deps: RewriteDeps,
+  table: Table,
   plan: ScanPlan,
   { key, keys, columns }: UpsertKeys,
-): Promise<ScanPlan> => {
+): Promise<Search> => {
   const total = rowsIn(plan.files.map(({ file }) => file));
   const readsKeyOnly = columns?.every((column) => key.includes(column));
   if (total < minSearchedRows || plan.files.length < 2 || readsKeyOnly) {
-    return plan;
+    return { plan };
   }
 
   const byAge = plan.files.toSorted((a, b) => a.file.fileSequenceNumber - b.file.fileSequenceNumber);
@@ -132,11 +137,19 @@ const withoutMissedFiles = async (
     sampled += file.records;
     return sampled >= total / 10;
   });
-  const search = (files: readonly ScanFile[]): Promise<ScanFile[]> =>
-    filesHolding(deps, { ...plan, files }, key, keys);
+  const hashes = await openKeyHashes(deps, table, plan, key);
+  const search = async (files: readonly ScanFile[]): Promise<ScanFile[]> =>
+    filesHolding(deps, { ...plan, files: await hashes.mayHold(files, keys) }, key, keys);
 
   const isScattered = (await search(byAge.slice(0, last + 1))).length > 0;
-  return isScattered ? plan : { ...plan, files: await search(byAge.slice(last + 1)) };
+  if (isScattered) {
+    return { plan };
+  }
+
+  // The merge may rewrite the files that have a match, so they get no hashes yet.
+  const files = await search(byAge.slice(last + 1));
+  const missed = byAge.filter(({ file }) => !files.some((each) => each.file === file));
+  return { plan: { ...plan, files }, saveHashes: () => hashes.complete(missed) };
 };
 
 /** The files that have one of the keys in any row, deleted or not. */
