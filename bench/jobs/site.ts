@@ -1,5 +1,4 @@
 /** A new installation for one input: PostgreSQL, the API, a worker for orders and reports, and a configuration folder. */
-import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { openDuckDb } from '../../src/platform/duckdb/session.ts';
 import { writeFiles } from '../../test/services/builders/transforms.ts';
@@ -48,7 +47,7 @@ export const openSite = async (entry: string): Promise<Site> => {
   const desk = opened.use(await openDesk({ env: { LASTRO_SANDBOX_PIPELINES: 'false' } }));
   const session = opened.use(await openDuckDb());
   const path = (name: string): string => join(desk.home, 'work', name);
-  await mkdir(path('config'), { recursive: true });
+  await writeFiles(path('config'), { 'README.md': '' });
 
   const env = { ...desk.settings, LASTRO_CONFIG: path('config') };
   const roots = [process.pid, await postmasterPid(desk.db)];
