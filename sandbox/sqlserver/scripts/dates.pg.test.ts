@@ -81,5 +81,5 @@ it('options that change values are listed, and the assessment and the certificat
 
   const sentence = expect.stringMatching(/skipped 3 .*SET ROWCOUNT 1 \(line 2\).*INSERT T \(line 6\)\.$/);
   expect(await fixture.assess()).toMatchObject({ rows: 2, caveats: [sentence] });
-  expect((await fixture.move()).notProven?.[0]).toEqual(sentence);
+  expect((await fixture.move()).notProven?.at(-1)).toEqual(sentence);
 });
