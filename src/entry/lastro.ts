@@ -35,7 +35,7 @@ process.exitCode =
     ? await serveCommands((each) => runCommandLine(process, each))
     : await runCommandLine(process, args);
 
-const { hasAbandonedFiles } = await import('../platform/cli/contained-load.ts');
+const { hasAbandonedFiles } = await import('../platform/cli/definition-imports.ts');
 if (hasAbandonedFiles()) {
   process.stdout.write('', () => process.stderr.write('', () => process.exit()));
 }

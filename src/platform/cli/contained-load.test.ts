@@ -15,7 +15,8 @@ const files = {
 
 // The test runner has its own handlers for exits and rejections, so this needs a process of its own.
 const program = `
-  import { hasAbandonedFiles, loadContained } from ${JSON.stringify(new URL('contained-load.ts', import.meta.url))};
+  import { hasAbandonedFiles } from ${JSON.stringify(new URL('definition-imports.ts', import.meta.url))};
+  import { loadContained } from ${JSON.stringify(new URL('contained-load.ts', import.meta.url))};
   const load = (file) => loadContained(file, () => import(file), file.endsWith('waits.mjs') ? 0.2 : 30).then(() => 'loaded', (error) => error.message);
   const loadAll = () => Promise.all(process.argv.slice(1).map(load));
   console.log(JSON.stringify([await loadAll(), await loadAll()]));

@@ -4,17 +4,15 @@ import { hash } from 'node:crypto';
 import { setImmediate } from 'node:timers/promises';
 import { messageOf } from '../../shared/errors.ts';
 import { ExpectedError } from '../errors.ts';
+import { faults } from './definition-imports.ts';
 
 /** The address of the module on whose behalf the current code runs, also in its timers and promises. */
 const loading = new AsyncLocalStorage<string>();
 
-/** By address. Node evaluates a module once, so a second import would not repeat what it did. */
-const faults = new Map<string, ExpectedError>();
-
 /** Lists the modules that hung, so that the commands which this process starts do not wait for them again. */
 const hungVariable = 'LASTRO_RUN_HUNG_FILES';
 
-const blame = (address: string, what: string): ExpectedError => {
+const blame = (address: string, what: string): Error => {
   const fault = faults.get(address) ?? new ExpectedError(`could not be loaded: ${what}`);
   faults.set(address, fault);
   return fault;
@@ -45,9 +43,6 @@ const watchProcess = (): void => {
     throw blame(address, `it called process.exit(${args[0] ?? ''}); throw an error instead`);
   };
 };
-
-/** Whether a file has misbehaved. Its timers or connections may keep the process alive, so the caller must exit. */
-export const hasAbandonedFiles = (): boolean => faults.size > 0;
 
 /**
  * Runs `load`, which imports the module at `address`.

@@ -10,6 +10,12 @@ const folders = new Set<string>();
 
 let generation = 0;
 
+/** What each misbehaving file did, by address. Node evaluates a module once, so a second import would not repeat it. */
+export const faults = new Map<string, Error>();
+
+/** Whether a file has misbehaved. Its timers or connections may keep the process alive, so the caller must exit. */
+export const hasAbandonedFiles = (): boolean => faults.size > 0;
+
 /**
  * Makes the next import evaluate definition files, and the files that they import by path, again, as a new
  * process would.
