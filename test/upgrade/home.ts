@@ -30,7 +30,8 @@ export const upgradeWhole = async (
     assert.deepEqual(losses(database, await readDatabase(current.site), rewrittenSince(version)), []);
   });
   await check('the lake has the same rows', async () => {
-    const found = await readLake(current, Object.keys(lake));
+    // Releases before 0.12.0 write instants in UTC.
+    const found = await readLake(current, Object.keys(lake), ['--zone', 'UTC']);
 
     assert.deepEqual(losses(lake, found), []);
     assert.deepEqual(countRows(found), countRows(lake));

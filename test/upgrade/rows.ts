@@ -17,7 +17,7 @@ const byTable = (names: string[], rows: { name: string; json: string }[]): Table
   );
 
 /** Reads the given tables and views of the lake, or all of them. Values are read as text, to keep every digit. */
-export const readLake = async (lastro: Lastro, tables?: string[]): Promise<Tables> => {
+export const readLake = async (lastro: Lastro, tables?: string[], flags: string[] = []): Promise<Tables> => {
   const listed = tables ?? (await lastro.json('tables')).map(({ table }) => table);
   const names = listed.filter((name) => name.includes('.'));
 
@@ -25,7 +25,7 @@ export const readLake = async (lastro: Lastro, tables?: string[]): Promise<Table
     (name) => `SELECT '${name}' AS name, CAST(to_json(r) AS VARCHAR) AS json
       FROM (SELECT CAST(COLUMNS(*) AS VARCHAR) FROM ${name}) r`,
   );
-  return byTable(names, await lastro.json('sql', selects.join(' UNION ALL ')));
+  return byTable(names, await lastro.json('sql', selects.join(' UNION ALL '), ...flags));
 };
 
 const tablesSql = `SELECT format('%I.%I', schemaname, tablename) AS name FROM pg_tables

@@ -84,7 +84,8 @@ export const mandates: Store<Kept> = {
 
     const author = { area: '*', scope: 'mandates:read mandates:write' };
     const form = { kind: 'procuracao' };
-    const records = { companies: [{ ...companies[0], name: 'Aurora S.A.' }] };
+    const [stored] = (await current.json('mandates', 'export', '--company', cnpj)).companies;
+    const records = { companies: [{ ...stored, name: 'Aurora S.A.' }] };
     const body = { records, form, reason: 'Nova razão social.' };
     const { id } = await current.call('POST', '/v1/mandates/changes', { ...author, body });
     const path = `/v1/mandates/changes/${id}`;

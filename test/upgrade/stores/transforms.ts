@@ -23,8 +23,8 @@ export const transforms: Store = {
   read: async ({ json }) => {
     const { tables } = await json('transform', 'list');
     assert.deepEqual(
-      tables.map(({ table }) => table),
-      ['gold.saldos'],
+      tables.filter(({ table }) => table === 'gold.saldos').map(({ state }) => state),
+      ['current'],
     );
   },
 
