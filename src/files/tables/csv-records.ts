@@ -167,8 +167,8 @@ type PlainPattern = {
   readonly matched?: MatchedLines | undefined;
 };
 
-/** The plain lines that follow a chunk's first line feed, if another thread has matched them: their number and length. */
-export type MatchedLines = { readonly count: number; readonly length: number };
+/** The runs of plain lines that another thread has matched in a chunk, by their offset from its first line feed. */
+export type MatchedLines = ReadonlyMap<number, { readonly count: number; readonly length: number }>;
 
 /** Consecutive plain lines, and the offset after them. */
 type Run = { readonly count: number; readonly text: string; readonly end: number };
@@ -177,12 +177,13 @@ export const plainRun = (
   text: string,
   start: number,
   pattern: RegExp,
-  matched?: MatchedLines & { readonly start: number },
+  matched?: { readonly runs: MatchedLines; readonly origin: number },
 ): Run | undefined => {
   let [end, count] = [start, 0];
 
   for (; ; count++) {
-    if (end === matched?.start) [end, count] = [end + matched.length, count + matched.count];
+    const known = matched?.runs.get(end - matched.origin);
+    if (known) [end, count] = [end + known.length, count + known.count];
 
     pattern.lastIndex = end;
     if (!pattern.test(text)) break;
@@ -273,7 +274,7 @@ export const openCsvSplitter = (name: string, dialect: CsvDialect) => {
   const scan = (chunk: string, isLast: boolean, plain?: PlainPattern): (Row | PlainLines)[] => {
     const items: (Row | PlainLines)[] = [];
     const paddedRun = paddedRuns(separator);
-    const matched = plain?.matched && { ...plain.matched, start: rest.length + chunk.indexOf('\n') + 1 };
+    const matched = plain?.matched && { runs: plain.matched, origin: rest.length + chunk.indexOf('\n') };
     const skip = (text: string, start: number): number => {
       // Text this long may contain an oversized row, so leave it to the full parser, which checks the limit.
       if (!plain || line < plain.fromLine || text.length - start > tableLimits.rowLength) return start;

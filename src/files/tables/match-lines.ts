@@ -16,11 +16,22 @@ export type Stripe = {
 const lineFeed = 0x0a;
 const buffer = Buffer.allocUnsafe(chunkBytes);
 
+/** A run may lie inside a quoted value. The reader ignores it then, since it asks only at the start of a record. */
+const runsIn = (text: string, pattern: RegExp): MatchedLines => {
+  const runs = new Map<number, { count: number; length: number }>();
+
+  for (let start = 1; start > 0 && start < text.length; ) {
+    const run = plainRun(text, start, pattern);
+    if (run) runs.set(start, { count: run.count, length: run.text.length });
+    start = text.indexOf('\n', run?.end ?? start) + 1;
+  }
+  return runs;
+};
+
 const matchChunk = (chunk: Buffer, encoding: string, pattern: RegExp): MatchedLines | undefined => {
   const lines = chunk.subarray(chunk.indexOf(lineFeed), chunk.lastIndexOf(lineFeed) + 1);
   try {
-    const run = plainRun(openDecoder('', { encoding }).write(lines), 1, pattern);
-    return run && { count: run.count, length: run.text.length };
+    return runsIn(openDecoder('', { encoding }).write(lines), pattern);
   } catch (error) {
     // The reader decodes the chunk too, and knows its line numbers.
     if (error instanceof FileError) return undefined;
