@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag extended
 import { cp } from 'node:fs/promises';
 import { describe, expect, it } from 'vitest';
 import {

@@ -1,4 +1,5 @@
 // @module-tag slow
+// @module-tag extended
 import { cp, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
