@@ -151,7 +151,7 @@ const applications: Workload = {
     return [
       command('new', 'm', '--from', 'c.propostas', '--target', 'mau', '--folder', folder),
       command('train', 'm'),
-      command('promote', 'm', '1', '--reason', 'the first version'),
+      command('promote', 'm', '1', '--reason', 'the first version', '--despite-objections'),
       command('score', 'm', '--from', 'c.propostas', '--table', 'c.notas'),
       { job: 'decisions, one in a hundred', via: 'HTTP', run: decideMany },
       command('monitor', 'm'),

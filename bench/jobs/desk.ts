@@ -45,7 +45,7 @@ const cooperative: Workload = {
 const orders: Workload = {
   shape: 'orders, one at a time',
   size: 20,
-  prepare: async ({ desk, lastro }, size) => {
+  prepare: async ({ desk, env, lastro }, size) => {
     const cnpj = demoCompanies().get('joint')?.company.cnpj ?? '';
     const orderOf = (contractId: string): NewOrder => ({
       areaId: 'CRD01',
@@ -66,6 +66,16 @@ const orders: Workload = {
     const api = await clientOf(desk, 'CRD01', scope);
     const { token } = await mintToken({ issuer: desk.issuer, home: desk.home, area: 'CRD01', scope });
     const client = createClient({ baseUrl: desk.url, token: () => token });
+    Object.assign(env, { LASTRO_URL: desk.url, LASTRO_TOKEN: token });
+
+    const choices = [
+      '--power',
+      'sign_credit_contract',
+      '--platform',
+      'bankline',
+      '--signature-method',
+      'digital',
+    ];
 
     await desk.db.query('CREATE TABLE floor_orders (id text PRIMARY KEY, body jsonb)');
     const inserted = (prefix: string) =>
@@ -89,7 +99,8 @@ const orders: Workload = {
       {
         job: 'place one more',
         via: 'command',
-        run: () => lastro(/quórum/, 'order', 'place', cnpj, '--area', 'CRD01', '--amount', '1000'),
+        run: () =>
+          lastro(/quórum/, 'order', 'place', cnpj, '--area', 'CRD01', '--amount', '1000', ...choices),
       },
     ];
   },
@@ -100,9 +111,9 @@ const archive: Workload = {
   size: 500,
   prepare: async (site, size) => {
     const { desk, env, lastro, path, serve } = site;
-    const { endpoint } = await serve('orders', '--count', String(size));
+    const { url } = await serve('orders', '--count', String(size));
     Object.assign(env, {
-      AWS_ENDPOINT_URL_DYNAMODB: endpoint,
+      AWS_ENDPOINT_URL_DYNAMODB: new URL(String(url)).origin,
       AWS_ACCESS_KEY_ID: 'x',
       AWS_SECRET_ACCESS_KEY: 'x',
     });
@@ -131,7 +142,7 @@ const archive: Workload = {
         run: () => lastro(/^/, 'report', 'new', request.kind, ...flags),
         floor,
       },
-      { job: "an area's report", via: 'HTTP', run: () => api('/v1/reports?wait=30', request), floor },
+      { job: "an area's report", via: 'HTTP', run: () => api('/v1/reports?wait=10', request), floor },
     ];
   },
 };

@@ -130,7 +130,7 @@ const sqlFiles: Workload = {
       command('plan without changes', /No table would change/, 'plan'),
       command('test', /passed/, 'test'),
       command('table maintain', /^/, 'table', 'maintain'),
-      command('doctor', /^/, 'doctor'),
+      command('doctor --config-only', /^/, 'doctor', '--config-only'),
       command('erase', /LGPD-1/, 'erase', '52998224725', '--reference', 'LGPD-1'),
     ];
   },

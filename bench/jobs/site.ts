@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { openDuckDb } from '../../src/platform/duckdb/session.ts';
 import { writeFiles } from '../../test/services/builders/transforms.ts';
+import { freePort } from '../../test/services/runner/free-port.ts';
 import { type Desk, openDesk } from '../orders/desk.ts';
 import { cpuSecondsOfTrees, measure, postmasterPid, type Running, start } from '../processes.ts';
 
@@ -64,7 +65,10 @@ export const openSite = async (entry: string): Promise<Site> => {
       return stdout;
     },
     serve: async (...args) => {
-      const running = await start([entry, 'sandbox', ...args, '--port', '0', '--json'], env);
+      const running = await start(
+        [entry, 'sandbox', ...args, '--port', String(await freePort()), '--json'],
+        env,
+      );
       owned.defer(running.stop);
       return running.line;
     },
