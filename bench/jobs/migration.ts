@@ -25,7 +25,7 @@ const manyTables: Workload = {
       desk.db.query([`CREATE SCHEMA floor${++floors};`, ...script(`floor${floors}`)].join(''));
     const commands: [RegExp, ...string[]][] = [
       [/^/, 'assess'],
-      [/^/, 'plan', '--into', path('plan')],
+      [/^/, 'plan', '--into', path('plan'), '--collation', 'all'],
       [/^/, 'run', path('plan')],
       [/are equal/, 'validate', path('plan'), '--out', path('certificate.jws')],
     ];
