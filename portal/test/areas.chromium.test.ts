@@ -66,8 +66,9 @@ describe.skipIf(chromiumMissing() !== undefined)("what an order's page says abou
     const outage = desk.sandbox.faults.add({ partner: 'powers', kind: 'html' });
     const { orderKey } = await desk.place(orderOf('alone'));
     await apply({ areas: [{ id: 'CRD01', name: 'Crédito', active: false }] });
-    desk.sandbox.faults.remove(outage.id);
+    // The outage lasts until the refusal, so that an attempt which read the open area cannot decide.
     await desk.until(orderKey, isDecided);
+    desk.sandbox.faults.remove(outage.id);
 
     await as('Ana Moreira', `/ordens/${orderKey}`);
     await page.getByText('A área foi encerrada antes da decisão').first().waitFor();

@@ -1,5 +1,4 @@
 // @module-tag slow
-// @module-tag extended
 import { expect, it } from 'vitest';
 import { sqlFileEffects } from '../../src/lake/sql-models/sql-file/edit-effects.ts';
 import type { Gold } from '../../src/pipelines/definition/declaration.ts';
