@@ -144,6 +144,19 @@ it.each(Object.entries(doubts).map(([reason, cause], at) => ({ reason, cause, sp
   },
 );
 
+it.each([
+  ['externa1', '-- partition: dia\n'],
+  ['externa2', ''],
+])("refreshes %s once after another engine's commit to its source", async (space, header) => {
+  await using sales = await openSales(space, `${header}SELECT dia, valor FROM ${space}.vendas`);
+  await doubts['was changed by another engine']?.(sales);
+  // Another engine marks no table as stale.
+  await database.pool.query('DELETE FROM sql_model_stale');
+
+  expect(await sales.run()).toMatchObject([{ state: 'done', rows: 4 }]);
+  expect(await sales.run()).toMatchObject([{ state: 'current' }]);
+});
+
 it('computes all only when a table without the partition changes, and says so in the plan', async () => {
   await using sales = await openSales(
     'juncao',

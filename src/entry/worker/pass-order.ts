@@ -1,6 +1,6 @@
 /** Turns the rounds of pass-plan.ts into a pass's steps, and finds what they have left undone. */
 import { scheduledConsolidations } from '../../consolidate/consolidate.ts';
-import { formatTableName, listTables, whyStale } from '../../lake/lake.ts';
+import { formatTableName, listTables, type Transform, whyStale } from '../../lake/lake.ts';
 import { pipelineRun } from '../../pipelines/jobs.ts';
 import {
   isModelChanged,
@@ -44,6 +44,12 @@ const readRounds = async (deps: WorkDeps): Promise<Map<string, number>> => {
   return planRounds(tables);
 };
 
+const isStale = ({ db, clock, openLake }: WorkDeps, transform: Transform): Promise<boolean> =>
+  withOpened(
+    openLake(),
+    async ({ lake }) => (await whyStale({ lake, pool: db, clock }, transform)) !== undefined,
+  );
+
 export type PassOrder = {
   readonly steps: AsyncIterable<Step<WorkDeps>>;
   /** After the steps: a sentence for each table to which the pass could not apply the definitions. */
@@ -86,12 +92,7 @@ export const openPassOrder = (deps: WorkDeps, taken: readonly Work<WorkDeps>[]):
       ) {
         undone.push(`${table} differs from its definition`);
       }
-      if (
-        node.kind === 'transform' &&
-        node.wait &&
-        node.transform &&
-        (await whyStale({ ...deps, pool: deps.db }, node.transform))
-      ) {
+      if (node.kind === 'transform' && node.wait && node.transform && (await isStale(deps, node.transform))) {
         undone.push(`${table} keeps its rows, and waits for ${node.wait}`);
       }
     }

@@ -1,4 +1,4 @@
-/** What a partitioned model was last built from. Its next refresh compares the tables' histories with that. */
+/** What a model was last built from. Its next refresh compares the tables' histories with that. */
 import type { Table } from '../iceberg/table.ts';
 import type { SqlModel } from './model.ts';
 

@@ -3,6 +3,7 @@ import type { Tx } from '../../platform/postgres/pool.ts';
 import { type CommitRequest, commit } from '../commit.ts';
 import { baselineOf } from '../model-registry/baseline.ts';
 import { isTracked, type SqlModel } from '../model-registry/model.ts';
+import { registeredSources } from '../model-registry/outside-writes.ts';
 import { recordBuild, type Staleness } from '../model-registry/staleness.ts';
 import { completeAwaitedBuilds } from '../privacy/erasure/awaited-builds.ts';
 import { type Build, buildModel, type Comparison } from './build.ts';
@@ -58,6 +59,7 @@ export const refreshModel = async (
 
   // The sources are loaded before they are read, so a commit during the build counts as a change for the next one.
   const sources = isTracked(model) ? await loadSources(deps, model) : undefined;
+  const read = new Map([...(await registeredSources(deps, model.table)), ...(sources ?? [])]);
   const build = await buildModel(deps, model, stale.groups, onChange, sources && { sources, stale });
   const { changes } = build;
   const partitions = reportOf(model, stale, build);
@@ -69,7 +71,7 @@ export const refreshModel = async (
 
   await commit(deps, { ...request, using: deps }, changes, async (tx, { snapshots }) => {
     const built = { basis: build.basis, snapshotId: snapshots[model.table] };
-    await recordBuild(tx, model, stale, sources && baselineOf(model, built, sources));
+    await recordBuild(tx, model, stale, baselineOf(model, built, read));
     await inCommit?.(tx, refreshed);
     await completeAwaitedBuilds(tx);
   });

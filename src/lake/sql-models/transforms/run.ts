@@ -176,7 +176,7 @@ const refreshTransform = async (
 
   return whenFree<Outcome>(runLeaseFor({ pool, signal }, transformOwner, table), async (held) => {
     await registerModel(pool, model, sources);
-    // A commit to a source marks the table as stale, but a new day or an interrupted run does not.
+    // A commit to a source marks the table as stale, but a new day, an interrupted run or another engine does not.
     if (!(await readStaleness(pool, model)) && (await whyStale(deps, transform)))
       await requestRefresh(pool, table);
 

@@ -3,7 +3,9 @@ import { hash } from 'node:crypto';
 import { listRuns, type Run } from '../../../platform/jobs/runs.ts';
 import type { Db } from '../../../platform/postgres/pool.ts';
 import { wallClock } from '../../../shared/zones.ts';
+import type { Lake } from '../../iceberg/table.ts';
 import { transformOwner } from '../../model-registry/model.ts';
+import { sourceWrittenOutside } from '../../model-registry/outside-writes.ts';
 import { builtHashes, readStaleness, staleModels } from '../../model-registry/staleness.ts';
 import { sourceTables } from '../sources.ts';
 import type { BindDeps, Definition, Transform } from './transform.ts';
@@ -25,7 +27,10 @@ const periodAt = ({ every, model }: Transform, at: Date): string =>
     : '';
 
 /** Returns why a table must be refreshed, or undefined if it is up to date. */
-export const whyStale = async ({ pool, clock }: Deps, transform: Transform): Promise<string | undefined> => {
+export const whyStale = async (
+  { lake, pool, clock }: Deps & { readonly lake: Lake },
+  transform: Transform,
+): Promise<string | undefined> => {
   const { model, every } = transform;
   const built = (await builtHashes(pool, [model.table])).get(model.table);
   if (built === undefined) return 'it has not been built yet';
@@ -33,6 +38,9 @@ export const whyStale = async ({ pool, clock }: Deps, transform: Transform): Pro
 
   const stale = await readStaleness(pool, model);
   if (stale) return (stale.isRezoned ? stale.reason : stale.correction) ?? 'a source changed';
+
+  const written = await sourceWrittenOutside({ lake, pool }, model.table);
+  if (written !== undefined) return `another engine changed ${written}`;
 
   // Alerts are evaluated after the table's commit, so an interrupted run may not have evaluated them.
   const last = await latestRun(pool, model.table);
