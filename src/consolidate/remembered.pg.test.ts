@@ -58,6 +58,15 @@ it('stops once for a changed file, and from then on a correction replaces the ro
   expect([await numbers(), await total()]).toEqual(['1 1', 2]);
 });
 
+it('counts the files that were already loaded, and mentions no zero count of files or gaps', async () => {
+  const feed = feedOf('counts');
+  await feed.put('a.json', events(1));
+  expect((await feed.run()).stdout).not.toMatch(/already loaded|gaps/);
+
+  await feed.put('b.json', events(2));
+  expect((await feed.run()).stdout).toMatch(/^1 file already loaded$/m);
+});
+
 it('adds the new documents of a file that is a new delivery', async () => {
   const { put, run, numbers } = feedOf('delivered');
   await put('today.jsonl', events(1, 2));

@@ -365,6 +365,15 @@ describe('a policy file', () => {
     await expect(misspelt).rejects.toThrow('personel');
   });
 
+  it('an entry that misspells its table closes that table, unless it declares no mask', async () => {
+    const misspelt = await policiesOf({ 'silver.metsa': { about: '', personal: { meta: 'hidden' } } });
+    expect(await ask('FROM silver.metas', misspelt)).toBe('refused');
+    expect((await reviewPolicies(fixture.lake, misspelt)).misspelt).toEqual(['silver.metsa (silver.metas)']);
+
+    const harmless = await policiesOf({ 'silver.metsa': { about: '' } });
+    expect(await ask('FROM silver.metas', harmless)).toHaveLength(1);
+  });
+
   it('a policy on a silver table also masks its history and restricts its quarantine', async () => {
     const own = { owner: 'pipeline metas', readers: 'lake' } as const;
     await create('silver.metas_historico', ['id', 'meta'], `('1', '4')`, own);

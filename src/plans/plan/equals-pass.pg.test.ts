@@ -122,6 +122,17 @@ const pass = ({ settings }: LakeProject) => {
   return promisify(execFile)(process.execPath, args, { env: { ...process.env, ...settings } });
 };
 
+it('a pass prints no JSON log lines among its text', async () => {
+  const database = await testDatabase();
+  onTestFinished(() => database.drop());
+  const env = { DATABASE_URL: database.url, PERSON_ID_KEY: 'ab'.repeat(32) };
+  await using project = await openLakeProject(salesProject, { pool: database.pool, env });
+
+  const { stdout, stderr } = await pass(project);
+  expect(stdout).toContain('vendas');
+  expect(stdout + stderr).not.toContain('{"level":"info"');
+});
+
 it("a plan's columns, counts and sums are those that the next pass stores", {
   timeout: times(600_000, 1_500_000),
 }, async () => {

@@ -242,3 +242,20 @@ it('says which tables were stale anyway', async () => {
     { table: 'gold.painel', reason: 'reads loja.estornos', wasStale: true },
   ]);
 });
+
+it("shows and applies what a new order of silver's columns does to a positional query", async () => {
+  const pipeline = (columns: string): Record<string, string> => ({
+    'pipelines/vendas.ts': salesPipeline({ columns }),
+    'transforms/gold/posicional.sql':
+      "SELECT sum(#1)::INT AS total FROM (SELECT COLUMNS('bruto|liquido') FROM silver.vendas)",
+  });
+  const [gross, net] = ["bruto: { type: 'long' }", "liquido: { type: 'long' }"];
+  await project.edit(pipeline(`${gross}, ${net}`));
+  await project.build();
+
+  expect((await plan(pipeline(`${net}, ${gross}`))).stdout).toContain('sum of total: 1,250 → 1,125');
+
+  await project.build();
+  const { stdout } = await project.lastro('sql', '--json', 'FROM gold.posicional');
+  expect(JSON.parse(stdout)).toEqual([{ total: 1125 }]);
+});

@@ -1,4 +1,6 @@
 // @module-tag slow
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import {
   type LakeProject,
@@ -53,6 +55,22 @@ it("gives any table its definition's columns, from a file or without rows", asyn
   };
 
   expect(await test(yaml, files)).toMatchObject(passed);
+});
+
+it.each([
+  ['docs/data/incremental.md', /(?<=```sql\n)-- key: id.*?(?=\n```)/s],
+  ['examples/projects/medallion/config/files/domains/liquidacoes.sql', /.*/s],
+])('the domain of %s counts once an event that is sent again with another day', async (path, part) => {
+  const text = await readFile(join(import.meta.dirname, '../../..', path), 'utf8');
+  const yaml = `
+given:
+  loja.eventos:
+    - { topic: liquidacoes, document: { id: e7, dia: 2026-09-01, valor: 5 } }
+    - { topic: liquidacoes, document: { id: e7, dia: 2026-09-02, valor: 5 } }
+expect:
+  loja.unicos: [{ id: e7, dia: 2026-09-02 }]`;
+
+  expect(await test(yaml, { 'files/domains/unicos.sql': part.exec(text)?.[0] ?? '' })).toMatchObject(passed);
 });
 
 it('infers the types of a loaded table without losing a digit', async () => {

@@ -93,6 +93,23 @@ it("the policy file's columns are erased from bronze at the pipeline's paths, an
   expect(await idsInBronze()).toEqual(['other-a', 'other-b']);
 });
 
+it("she stays out of bronze after the source has renamed the key's field", async () => {
+  const records: object[] = [
+    { id: 'hers-a', cpf: zilda },
+    { id: 'other-a', cpf: regina },
+  ];
+  const { site, run, idsInBronze } = await openInvoices(
+    records,
+    { columns: { cpf: { type: 'string' } } },
+    { cpf: { erase: 'delete' } },
+  );
+  await site.erase(zilda, 'R1');
+
+  records.splice(0, 2, { code: 'hers-a', cpf: zilda }, { code: 'other-b', cpf: regina });
+  await run();
+  expect(await idsInBronze()).toEqual(['other-a', 'other-b']);
+});
+
 it('bronze is reported as not searched while a path is unknown, and a repeated erasure then cleans it', async () => {
   const { site, declare, idsInBronze } = await openInvoices(
     [

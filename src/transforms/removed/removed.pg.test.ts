@@ -24,7 +24,10 @@ let database: TestDatabase;
 let project: LakeProject;
 
 /** Does what a worker with these settings does before and after its runs, and returns its notices. */
-const noticesOf = async (settings: NodeJS.ProcessEnv = project.settings): Promise<string[]> => {
+const noticesOf = async (
+  settings: NodeJS.ProcessEnv = project.settings,
+  known: string[] = [],
+): Promise<string[]> => {
   const env = { ...settings, ...(await configFolderSettings(settings)) };
   const config = parseConfig(env);
   const deps = {
@@ -35,7 +38,7 @@ const noticesOf = async (settings: NodeJS.ProcessEnv = project.settings): Promis
   };
 
   await definitionsChore.open(deps)();
-  return removalNotices(deps);
+  return removalNotices(deps, known);
 };
 
 const named = async (settings?: NodeJS.ProcessEnv): Promise<string[]> =>
@@ -69,6 +72,16 @@ it('names the tables of every kind, in an order in which they can be dropped', a
     'loja.eventos',
     'silver.vendas',
   ]);
+});
+
+it('names a removed table again only while another table reads it', async () => {
+  await remove('transforms/gold/painel.sql');
+  expect(await noticesOf()).toHaveLength(1);
+  expect(await noticesOf(project.settings, ['gold.painel'])).toEqual([]);
+
+  await project.edit();
+  await remove('files/domains/estornos.sql');
+  expect(await noticesOf(project.settings, ['loja.estornos'])).toHaveLength(1);
 });
 
 it('marks downstream tables and publications as behind, until the table is kept', async () => {
