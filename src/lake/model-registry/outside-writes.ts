@@ -1,5 +1,6 @@
 /** Finds the commits of other engines to a model's sources. Unlike Lastro's own, they mark no model as stale. */
 import type { Db } from '../../platform/postgres/pool.ts';
+import { isTableName } from '../iceberg/catalog.ts';
 import { ancestry } from '../iceberg/metadata.ts';
 import type { Lake, Table } from '../iceberg/table.ts';
 import { findReadableTable } from '../iceberg/unreadable.ts';
@@ -19,7 +20,7 @@ const registrationOf = async (db: Db, model: string): Promise<Registration | und
 
 const loadTables = async (lake: Lake, names: readonly string[]): Promise<Map<string, Table>> => {
   const tables = new Map<string, Table>();
-  for (const name of names) {
+  for (const name of names.filter(isTableName)) {
     const table = await findReadableTable(lake, name);
     if (table) {
       tables.set(name.toLowerCase(), table);
