@@ -93,7 +93,8 @@ export const judgeOrder = async (
 /** Signatures are checked first: those made in time complete the order, whatever changed afterwards. */
 const judgeOpen = async (deps: JudgeDeps, change: OrderChange, recheck: Recheck): Promise<OrderChange> => {
   const { signing, decision } = recheck;
-  const check = recheck.signatures.length > 0 ? await checkSignatures(deps, recheck) : null;
+  const needsCheck = recheck.signatures.length > 0 || recheck.hasLostSignature;
+  const check = needsCheck ? await checkSignatures(deps, recheck) : null;
 
   // A review that admits a conditional signer belongs in the signed order's decision and certificate.
   const awaitsDecision =
@@ -142,7 +143,8 @@ const applyCheck = (before: OrderChange, recheck: Recheck, check: SignatureCheck
     );
   }
 
-  const isNews = haveCountedChanged(recheck, rejections) || (change.decision && signatures.length > 0);
+  const hasChanged = recheck.hasLostSignature || haveCountedChanged(recheck, rejections);
+  const isNews = hasChanged || (change.decision && signatures.length > 0);
   const missing = missingSigners(actsOf(recheck.order.request), checks);
   return isNews ? withEvent(change, { type: 'partially_signed', signatures, missing }, recheck) : change;
 };

@@ -56,6 +56,8 @@ export type OrderSnapshot = {
   declineReason: string | null;
   /** The numbers of the parties whose death the order has noted. */
   deceasedParties: number[];
+  /** A revoked certificate has cost the order a signature, and no check has announced that yet. */
+  hasLostSignature: boolean;
   /** Oldest first. */
   signatures: StoredSignature[];
   /** Oldest first. Like `evidence`, it is loaded only if there are signatures to judge. */

@@ -410,6 +410,29 @@ describe('a change of the trust store', () => {
     expect((await send(orderKey, signPdf(contract, ana))).body.signingState).toBe('signed');
   });
 
+  it("a message says who is missing once a revoked certificate has taken an order's only signature", async () => {
+    const orderKey = await newOrder();
+    const stolen = authority.person('ANA REIS', anaCpf);
+    const pdf = signPdf(contract, stolen);
+    await send(orderKey, pdf);
+
+    const crl = crlOf(authority.ca, { revoked: [{ identity: stolen, at: inDays(-2) }] });
+    await replaceTrust(authority.trustPem + pem('X509 CRL', crl));
+    const { signing } = (await send(orderKey, pdf)).body;
+    await send(orderKey, pdf);
+
+    const { rows } = await desk.db.query<{ message: object }>(
+      `SELECT corpo::json AS message FROM mensagens
+       WHERE envelope_id = $1 AND corpo::json->>'type' = 'envelope.partially_signed' ORDER BY sequencia`,
+      [orderKey],
+    );
+    expect(signing?.missing[0]?.anyOf).toHaveLength(3);
+    expect(rows.map(({ message }) => message)).toMatchObject([
+      { signatures: [{ document: anaCpf }] },
+      { signatures: [], missing: signing?.missing },
+    ]);
+  });
+
   it('a known revocation still applies after its CRL is gone, except to a signature with an earlier timestamp', async () => {
     const [orderKey, other] = [await newOrder(), await newOrder()];
     await desk.db.query(

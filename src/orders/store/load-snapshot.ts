@@ -7,7 +7,7 @@ import { type InJson, jsonRows, selectList } from './columns.ts';
 import { inputsSql, listedPeopleSql } from './decisions.ts';
 import { evidenceSql, parseEvidence } from './evidence.ts';
 import { deceasedPartiesSql, type OrderRow, orderRowColumns, parseOrderRow } from './orders.ts';
-import { signatureColumns } from './signatures.ts';
+import { hasLostSignatureSql, signatureColumns } from './signatures.ts';
 import { hasSignaturesSql, signingRowColumns, signingTables } from './signing.ts';
 
 type Details = Pick<
@@ -17,6 +17,7 @@ type Details = Pick<
   | 'participants'
   | 'declineReason'
   | 'deceasedParties'
+  | 'hasLostSignature'
   | 'evidence'
   | 'pendingRecords'
 > & {
@@ -51,7 +52,7 @@ const decisionsSql = jsonRows<PastDecision>(
 );
 
 const forSignatures = (list: string): string =>
-  `CASE WHEN wanted.with_history OR ${hasSignaturesSql} THEN ${list} ELSE '[]' END`;
+  `CASE WHEN wanted.with_history OR ${hasSignaturesSql} OR ${hasLostSignatureSql} THEN ${list} ELSE '[]' END`;
 
 const detailColumns = selectList<Details>({
   decidedAt: 'coalesce(e.decidido_em, e.data_criacao)',
@@ -60,6 +61,7 @@ const detailColumns = selectList<Details>({
   declineReason: `(SELECT v.detalhe->>'reason' FROM eventos_envelope v
     WHERE v.envelope_id = e.envelope_id AND v.tipo_evento = 'declined' ORDER BY v.sequencia DESC LIMIT 1)`,
   deceasedParties: deceasedPartiesSql,
+  hasLostSignature: hasLostSignatureSql,
   signatures: signaturesSql,
   pendingRecords: forSignatures(`to_json(${pendingRecordsSql})`),
   decisions: forSignatures(decisionsSql),
@@ -83,6 +85,7 @@ const parseSnapshot = ({ n: _, order, answers, reviews, ...row }: SnapshotRow): 
     participants,
     declineReason,
     deceasedParties,
+    hasLostSignature,
     signatures,
     decisions,
     evidence,
@@ -98,6 +101,7 @@ const parseSnapshot = ({ n: _, order, answers, reviews, ...row }: SnapshotRow): 
     participants,
     declineReason,
     deceasedParties,
+    hasLostSignature,
     pendingRecords,
     signatures: signatures.map((one) => ({
       ...one,

@@ -22,10 +22,15 @@ export const signatureColumns: Columns<Omit<StoredSignature, 'isNew'>> = {
 
 /** Has a locked order checked again after a signature was removed from it. */
 export const recheckAfterRemoval = async (tx: Tx, orderKey: string): Promise<void> => {
-  // The stored result is cleared here, because the check writes nothing for an order with no signatures left.
+  // The stored result counts the removed signature. Its absence also makes `hasLostSignatureSql` true.
   await tx.query('UPDATE partes SET conferencia = NULL WHERE envelope_id = $1', [orderKey]);
   await requireRecheck(tx, orderKey);
 };
+
+/** Whether the order `e` lost a signature to a revoked certificate, and has no result of a later check. */
+export const hasLostSignatureSql = `(
+  EXISTS (SELECT FROM eventos_envelope v WHERE v.envelope_id = e.envelope_id AND v.tipo_evento = 'certificate_revoked')
+  AND EXISTS (SELECT FROM partes p WHERE p.envelope_id = e.envelope_id AND p.conferencia IS NULL))`;
 
 /** `parties` are CPFs or CNPJs. Without them, the signature is for all. */
 export type PaperSignature = { document: string; day: string; parties: string[] | undefined };
