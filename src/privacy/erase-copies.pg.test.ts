@@ -135,6 +135,42 @@ describe('lastro erase for archived orders', () => {
     expect((await erase(cpf, '--client', 'cli_7')).stdout).toContain('archive: 1 order erased');
   });
 
+  it.each([
+    ['person', '52998224725'],
+    ['company', '11222333000181'],
+  ])(
+    '`archive expired` keeps the orders of client ids until the hold on a %s is checked',
+    async (kind, held) => {
+      const commands = registerWith({ orderStore, issuedReports: async () => [] });
+      const expire = (...flags) =>
+        run(commands, ['archive', 'expired', '--area', kind, '--remove', '9', ...flags]);
+      const ofClient = (id, client) =>
+        order(`${id}_${kind}`, {
+          area_id: { S: kind },
+          cliente_requisitante_id: { S: client },
+          participantes: { L: [] },
+        });
+
+      await endRetention(desk.db, kind);
+      await dynamo.load([ofClient('coded', 'cli_8')]);
+      await archive(ofClient('stranger', '11144477735'));
+      const [hold] =
+        /hld_\w+/.exec((await run(registerHold, ['hold', held, '--reason', 'Processo 2'])).stdout) ?? [];
+
+      const stopped = await expire();
+      expect(stopped.stdout).toContain('removed 1 order');
+      expect(stopped).toMatchObject({
+        stdout: expect.stringContaining(`--checked-holds ${hold}`),
+        exitCode: 1,
+      });
+
+      const checked = await expire('--checked-holds', hold);
+      expect(checked.stdout).toMatch(new RegExp(`^coded_${kind} .*removed 1 order`, 's'));
+      expect(checked.exitCode).toBe(0);
+      await run(registerHold, ['hold', held, '--release']);
+    },
+  );
+
   it("`lastro erase` lists a mention of the person's CPF that remains in somebody else's order, and exits with 1", async () => {
     const cpf = cpfOfPerson('wife');
     await archive(order('ord_numero', { avalista: { N: cpf } }));

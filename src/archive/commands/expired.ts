@@ -3,22 +3,47 @@ import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { requireCurrentDatabase } from '../../platform/journal/state.ts';
 import { readHolds } from '../../platform/privacy/holds.ts';
 import { counted } from '../../shared/wording/counted.ts';
+import { readDocument } from '../../shared/written/document.ts';
 import { type OpenedArchive, withArchive } from '../dependencies.ts';
 import { addMonths } from '../eligibility.ts';
+import { anonymousId } from '../erasure/anonymise.ts';
 import { holdsOnRow, updatedAtOf } from '../erasure/find-subject.ts';
 import { itemOf } from '../items/row-codec.ts';
 import { listAreas } from '../journal/area-rules.ts';
 import { liveRowsOfFile } from '../table/deleted-rows.ts';
+import type { ArchivedRow } from '../table/parquet-reader.ts';
 import { archivedOrdersTable } from '../table/schema.ts';
 import { type ArchivePorts, eraseArchived } from './erasure.ts';
 
-/** An archived order whose period has ended. If there are `holds`, it stays. */
-type ExpiredOrder = { orderId: string; areaId: string; endedOn: string; holds: string[] };
+/** An archived order whose period has ended. It stays if it has `holds` or `possibleHolds`. */
+type ExpiredOrder = {
+  orderId: string;
+  areaId: string;
+  endedOn: string;
+  holds: string[];
+  /** The holds on people and companies, any of whom may be a party that the order names only by a client id. */
+  possibleHolds: string[];
+};
+
+type Selection = { area?: string | undefined; checkedHolds?: readonly string[] | undefined };
+
+/** Whether a party has an id of the order service's own, which Lastro cannot compare with a CPF or CNPJ. */
+const hasClientId = (row: ArchivedRow): boolean =>
+  [row.cliente_requisitante_id, ...(row.cliente_participante_id ?? [])].some(
+    (id) => id !== anonymousId && readDocument(id) === undefined,
+  );
 
 /** Lists the archived DynamoDB orders whose every version is past its area's period. An area without one has none. */
-const findExpired = async ({ pool, lake, clock }: OpenedArchive, area?: string): Promise<ExpiredOrder[]> => {
+const findExpired = async (
+  { pool, lake, clock }: OpenedArchive,
+  { area, checkedHolds = [] }: Selection,
+): Promise<ExpiredOrder[]> => {
   const table = await findTable(lake, archivedOrdersTable);
   const [holds, now] = [await readHolds(pool), clock()];
+  const unchecked = holds
+    .filter(({ id, kind }) => (kind === 'person' || kind === 'company') && !checkedHolds.includes(id))
+    .map(({ id }) => id);
+
   const expired = new Map<string, ExpiredOrder>();
   const retained = new Set<string>();
 
@@ -47,6 +72,7 @@ const findExpired = async ({ pool, lake, clock }: OpenedArchive, area?: string):
             areaId,
             endedOn: end.toISOString().slice(0, 10),
             holds: [...new Set(ids)],
+            possibleHolds: hasClientId(row) ? unchecked : (expired.get(orderId)?.possibleHolds ?? []),
           });
         }
   }
@@ -60,17 +86,31 @@ const maxListed = 50;
 const orderText = ({ orderId, areaId, endedOn, holds }: ExpiredOrder): string =>
   `${orderId}  ${areaId}  period ended on ${endedOn}${holds.length > 0 ? `, kept by the hold ${holds.join(', ')}` : ''}`;
 
+const doubtText = (orders: readonly ExpiredOrder[]): string[] => {
+  const [first] = orders;
+  if (!first) {
+    return [];
+  }
+
+  return [
+    `kept ${counted(orders.length, 'order')} with a client id that may be a held person's or company's`,
+    `Find their orders with "lastro report new client-orders --param clientId=ID", and hold each with "lastro hold ORDER". Then add --checked-holds ${first.possibleHolds.join(',')}`,
+  ];
+};
+
 /** Implements `lastro archive expired`. `remove` is the most orders that the operator agrees to remove. */
 export const expiredCommand = async (
   context: CliContext,
-  { area, remove, json }: { area?: string; remove?: number; json?: boolean },
+  { remove, json, ...selection }: Selection & { remove?: number; json?: boolean },
   issuedReports: ArchivePorts['issuedReports'],
 ): Promise<void> => {
   const orders = await withArchive(context, async (archive) => {
     await requireCurrentDatabase(archive.journal);
-    return findExpired(archive, area);
+    return findExpired(archive, selection);
   });
-  const due = orders.filter(({ holds }) => holds.length === 0).map(({ orderId }) => orderId);
+  const unheld = orders.filter(({ holds }) => holds.length === 0);
+  const doubtful = unheld.filter(({ possibleHolds }) => possibleHolds.length > 0);
+  const due = unheld.filter(({ possibleHolds }) => possibleHolds.length === 0).map(({ orderId }) => orderId);
   const isAgreed = remove !== undefined && due.length <= remove;
 
   let removed = 0;
@@ -90,7 +130,8 @@ export const expiredCommand = async (
   const lines = [
     ...orders.slice(0, maxListed).map(orderText),
     ...(orders.length > maxListed ? [`and ${orders.length - maxListed} more; see --json`] : []),
-    `${counted(orders.length, 'archived order')} past the period, ${orders.length - due.length} under a legal hold`,
+    `${counted(orders.length, 'archived order')} past the period, ${orders.length - unheld.length} under a legal hold`,
+    ...doubtText(doubtful),
     ...(isAgreed ? [`removed ${counted(removed, 'order')}`] : []),
     ...(stillLive.length > 0
       ? [`also in DynamoDB, where the order service must erase them: ${stillLive.join(', ')}`]
@@ -100,5 +141,5 @@ export const expiredCommand = async (
       : []),
   ];
   await writeOutput(context, json, { orders, removed, live: stillLive }, lines.join('\n'));
-  if (remove !== undefined && !isAgreed) context.setExitCode(1);
+  if (remove !== undefined && (!isAgreed || doubtful.length > 0)) context.setExitCode(1);
 };
