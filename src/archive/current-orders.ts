@@ -1,5 +1,5 @@
 import { findTable, type Lake } from '../lake/lake.ts';
-import { type Config, parseConfig } from '../platform/config.ts';
+import type { Config } from '../platform/config.ts';
 import type { Journal } from '../platform/journal/journal.ts';
 import type { Db } from '../platform/postgres/pool.ts';
 import { isStorableText } from '../shared/storable-text.ts';
@@ -176,13 +176,14 @@ export type CurrentOrdersReader = {
  * orders were archived from.
  */
 export const hasUnreadTable = async (db: Db, config: Config): Promise<boolean> => {
-  const { LASTRO_ORDERS_TABLE: table, LASTRO_ORDERS_MAPPING: mapping } = config;
-  const isRead = config.REPORT_CURRENT_ORDERS === 'dynamodb';
-  if (!isRead && (mapping !== undefined || table !== parseConfig({}).LASTRO_ORDERS_TABLE)) return true;
+  if (config.skipsOrdersTable) {
+    return true;
+  }
 
+  const isRead = config.REPORT_CURRENT_ORDERS === 'dynamodb';
   const { rowCount } = await db.query(
     'SELECT FROM archive_batches WHERE starts_with(source, $1) AND source IS DISTINCT FROM $2 LIMIT 1',
-    [sourceOf(''), isRead ? sourceOf(table) : null],
+    [sourceOf(''), isRead ? sourceOf(config.LASTRO_ORDERS_TABLE) : null],
   );
   return rowCount === 1;
 };

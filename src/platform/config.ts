@@ -64,6 +64,8 @@ export const settings: Settings = Object.assign({}, ...topics.map((topic) => top
 export type Config = { readonly [Name in keyof Settings]: z.output<Settings[Name]['schema']> } & {
   /** Set if REPORT_CURRENT_ORDERS is `dynamodb` only because an orders table is configured. */
   readonly readsOrdersByDefault?: true;
+  /** Set if REPORT_CURRENT_ORDERS is `off` although an orders table is configured, even under its default name. */
+  readonly skipsOrdersTable?: true;
 };
 
 const schema = z.object(
@@ -99,8 +101,10 @@ export const parseConfig = (env: NodeJS.ProcessEnv): Config => {
   const config = parsed.data as Config;
   const hasOrdersTable = 'LASTRO_ORDERS_TABLE' in given || 'LASTRO_ORDERS_MAPPING' in given;
   const readsOrdersByDefault = hasOrdersTable && config.REPORT_CURRENT_ORDERS === undefined;
+  const skipsOrdersTable = hasOrdersTable && config.REPORT_CURRENT_ORDERS === 'off';
   return {
     ...config,
+    ...(skipsOrdersTable && { skipsOrdersTable }),
     ...(readsOrdersByDefault && { REPORT_CURRENT_ORDERS: 'dynamodb', readsOrdersByDefault }),
     LASTRO_HOME: findHome(env),
   };

@@ -119,6 +119,23 @@ describe('a person whose order is only in DynamoDB, before anything is archived'
     expect(pages).not.toMatch(/"Ordens arquivadas"|nunca foram arquivadas/);
   });
 
+  it('gets an answer that reads a configured table, or says that it is incomplete', async () => {
+    const answer = (settings: NodeJS.ProcessEnv) =>
+      run(registerSubjectReports, ['subject', cpf, '--purpose', 'Pedido do titular'], settings);
+    const configured = { LASTRO_ORDERS_TABLE: 'ordens' };
+
+    expect(await answer(configured)).toMatchObject({
+      stdout: expect.stringContaining('ord_atual'),
+      exitCode: 0,
+    });
+    expect(await answer({ ...configured, REPORT_CURRENT_ORDERS: 'off' })).toMatchObject({
+      stderr: expect.stringContaining(
+        'to do: DynamoDB table ordens: its unarchived orders were not searched',
+      ),
+      exitCode: 1,
+    });
+  });
+
   it('has it under "to do" of the erasure, whose receipt is incomplete', async () => {
     expect(await erase(cpf, searching)).toMatchObject({
       stdout: expect.stringContaining(

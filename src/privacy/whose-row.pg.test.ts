@@ -83,6 +83,30 @@ it("lists as to do, and never deletes, a row without a CPF that has the person's
   });
 });
 
+it("a row with only the person's name is to check, and the receipt names its table", async () => {
+  await site.load(
+    't.leads',
+    ['id,nome,email,cpf', `1,Helena Conceição,,${helena}`, '2,HELENA CONCEICAO,,'],
+    ...own,
+  );
+
+  const { stdout, exitCode } = await erase(helena);
+  expect(stdout).toContain('to do: nothing');
+  expect(stdout.match(/^check:.*/gm)).toEqual([expect.stringMatching(/^check: t.leads: 1 row .*namesake/)]);
+  expect(exitCode).toBe(0);
+
+  expect(await site.lines('SELECT id FROM t.leads')).toEqual(['2']);
+  const receipt = await site.attempt('report', 'erasure', 'R1');
+  expect(JSON.parse(receipt.stdout)).toMatchObject({ namesakes: ['t.leads'] });
+});
+
+it('an ordinary erasure prints what it did and when its copies expire, and no standing caveat', async () => {
+  await site.load('t.clientes', ['cpf,nome,email', `${helena},Helena Prado,helena@aurora.example`], ...own);
+
+  const { stdout } = await erase(helena);
+  expect(stdout.match(/^\S[^:\n]*/gm)).toEqual(['erased', 'kept', 'to do', 'expires', 'receipt']);
+});
+
 it('names the columns that an access answer leaves out until `with` says whose they are', async () => {
   const line = 'to do: t.casal: the answer leaves out nome, email, because';
 
