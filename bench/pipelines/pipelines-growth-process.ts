@@ -5,6 +5,7 @@ import { maintainTables } from '../../src/lake/maintenance/maintain.ts';
 import { runPipeline } from '../../src/pipelines/run.ts';
 import { parseConfig } from '../../src/platform/config.ts';
 import { openPool } from '../../src/platform/postgres/pool.ts';
+import type { Notice } from '../../src/shared/notice.ts';
 import { contractsPipeline } from './pipelines-contracts.ts';
 
 // One step of the growth benchmark, with Lastro's settings in the environment:
@@ -32,7 +33,7 @@ const engine = () => openEngine({ lake: async () => lake, config });
 const stagingFolder = join(config.LASTRO_HOME, 'staging');
 
 /** Fails if a SQL model falls back from the Trino cluster to DuckDB, which would measure the wrong engine. */
-const notice = (message: string): void => {
+const notice = ({ message }: Notice): void => {
   if (message.includes('runs on DuckDB')) throw new Error(message);
 };
 

@@ -6,6 +6,7 @@ import { runOrigin } from '../platform/jobs/runs.ts';
 import { openSenders } from '../platform/messaging/senders.ts';
 import { usesSandbox } from '../platform/real-systems.ts';
 import { installationSecret } from '../platform/security/installation-secrets.ts';
+import { defineNotice } from '../shared/notice.ts';
 import { plainCount } from '../shared/wording/counted.ts';
 import { undoAction } from './actions/run.ts';
 import { configuredRoutes, configuredRules, exampleRoutes, sendDepsOf } from './alerts.ts';
@@ -161,6 +162,13 @@ export const undoCommand = async (context: CliContext, id: string, { json }: Jso
   await writeOutput(context, json, actionView(undone), `Undid ${undone.action} of ${undone.target}.`);
 };
 
+const exampleRoutesNotice = defineNotice({
+  code: 'alerts.example_routes',
+  harmlessBecause: 'The command only checks files, and every alert is stored and shown whatever its routes.',
+  message: () =>
+    'ALERT_ROUTES is not set. These are the example routes of the sandbox, which notify no real person.',
+});
+
 export const checkCommand = async (context: CliContext, { json }: Json): Promise<void> => {
   const config = context.config();
   const [{ rules }, routes] = await Promise.all([configuredRules(config), routesOf(context)]);
@@ -175,9 +183,7 @@ export const checkCommand = async (context: CliContext, { json }: Json): Promise
 
   for (const warning of warnings) context.stderr.write(`warning: ${warning}\n`);
   if (config.ALERT_ROUTES === undefined && routes.routes.length > 0)
-    context.stderr.write(
-      'warning: ALERT_ROUTES is not set. These are the example routes of the sandbox, which notify no real person.\n',
-    );
+    context.stderr.write(`warning: ${exampleRoutesNotice().message}\n`);
 
   const isFileInDoubt = config.ALERT_ROUTES !== undefined && warnings.length > 0;
   const verdict = isFileInDoubt ? `were read, with ${plainCount(warnings.length, 'warning')}` : 'are valid';

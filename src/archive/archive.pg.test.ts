@@ -3,6 +3,7 @@ import { memoryOrders } from '../../test/archive/memory-orders.ts';
 import { openTestArchive, order, type TestArchive } from '../../test/archive/test-archive.ts';
 import { type TestDatabase, testDatabase } from '../../test/services/servers/postgres.ts';
 import { findHoles } from '../platform/ledger/queries.ts';
+import type { Notice } from '../shared/notice.ts';
 import { itemHash } from './items/item.ts';
 import { itemOf } from './items/row-codec.ts';
 
@@ -71,7 +72,7 @@ describe('an archive run', () => {
   it("does not delete archived orders from DynamoDB until PostgreSQL's write-ahead log has been copied elsewhere", async () => {
     table.set(order('waits'));
     const notices: string[] = [];
-    const report = { notice: (message: string) => notices.push(message) };
+    const report = { notice: ({ message }: Notice) => notices.push(message) };
     const behind = await archive.run({ isLogCopied: async () => false, report });
     expect(behind.counts).toMatchObject({ archived: 1, removed: 0 });
     expect(notices.join()).toContain('1 archived order of');

@@ -5,6 +5,7 @@ import { type Config, parseConfig } from '../platform/config.ts';
 import { isBackedUp } from '../platform/journal/backed-up.ts';
 import { openJournal } from '../platform/journal/journal.ts';
 import { installationKeys } from '../platform/security/installation-secrets.ts';
+import { defineNotice, type Notice, type OnNotice, printNotices } from '../shared/notice.ts';
 import { type DynamoDbOptions, openDynamoDb } from './dynamodb/client.ts';
 import { type OrdersTable, OrdersTableError } from './dynamodb/orders-table.ts';
 import { openPacing, type Pacing, type RetryDeps } from './dynamodb/throttling.ts';
@@ -27,7 +28,7 @@ type ConfiguredOrders = {
 /** Opens the configured orders table, with retries and the configured rate limits. */
 export const openConfiguredOrders = async (
   config: Config,
-  { signal, notice }: { signal?: AbortSignal; notice?: (message: string) => void } = {},
+  { signal, notice }: { signal?: AbortSignal; notice?: OnNotice } = {},
 ): Promise<ConfiguredOrders> => {
   const { LASTRO_ORDERS_MAPPING: file } = config;
   const mapping = file === undefined ? undefined : await readMapping(file);
@@ -57,7 +58,7 @@ export const openArchive = async (context: CliContext) => {
   const config = context.config();
   const pool = await context.postgres();
   const { lake, close: closeLake } = await openConfiguredLake({ config, pool });
-  const notice = (message: string): void => void stderr.write(`${message}\n`);
+  const notice = printNotices(stderr);
   const orders = await openConfiguredOrders(config, { signal, notice });
   return {
     config,
@@ -87,6 +88,14 @@ export const openArchive = async (context: CliContext) => {
   };
 };
 
+const tableSkippedNotice = defineNotice({
+  code: 'archive.table_skipped',
+  harmlessBecause:
+    'Nobody named this table and nothing was ever archived from it, and the run leaves it untouched.',
+  message: ({ name, reason }: { name: string; reason: string }) =>
+    `DynamoDB table ${name} was skipped: ${reason}`,
+});
+
 /**
  * Returns a notice if this installation has no DynamoDB table of orders: nobody has named one, nothing was ever archived from the
  * default one, and AWS has no credentials or refuses to describe it. Also prints it.
@@ -94,7 +103,7 @@ export const openArchive = async (context: CliContext) => {
 export const skippedOrdersTable = async (
   { env, stderr }: CliContext,
   { config, pool }: Pick<OpenedArchive, 'config' | 'pool'>,
-): Promise<{ notice: string; isDenied: boolean } | undefined> => {
+): Promise<{ notice: Notice; isDenied: boolean } | undefined> => {
   const name = config.LASTRO_ORDERS_TABLE;
   const isNamed = env['LASTRO_ORDERS_TABLE'] || name !== parseConfig({}).LASTRO_ORDERS_TABLE;
   if (isNamed || config.LASTRO_ORDERS_MAPPING !== undefined) return undefined;
@@ -110,8 +119,8 @@ export const skippedOrdersTable = async (
   const reason = absentTableReasons[cause];
   if (!reason) return undefined;
 
-  const notice = `DynamoDB table ${name} was skipped: ${reason}`;
-  stderr.write(`${notice}\n`);
+  const notice = tableSkippedNotice({ name, reason });
+  stderr.write(`${notice.message}\n`);
   return { notice, isDenied: cause === 'AccessDeniedException' };
 };
 

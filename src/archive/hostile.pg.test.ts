@@ -1,11 +1,13 @@
 // @module-tag slow
 // @module-tag extended
+
 import { describe, expect, it } from 'vitest';
 import { eachTestArchive } from '../../test/archive/each-test-archive.ts';
 import { type MemoryOrders, memoryOrders } from '../../test/archive/memory-orders.ts';
 import { everyType } from '../../test/archive/port.ts';
 import { order, type TestArchive } from '../../test/archive/test-archive.ts';
 import type { TestDatabase } from '../../test/services/servers/postgres.ts';
+import type { Notice } from '../shared/notice.ts';
 import type { OrdersTable } from './dynamodb/orders-table.ts';
 import { canonicalItem, type Item, itemHash, textOf } from './items/item.ts';
 import { itemOf } from './items/row-codec.ts';
@@ -88,7 +90,7 @@ describe('archiving of unusual orders', () => {
       await archive.run({
         table: meddling((id) => table.set(order(id, { versao: { N: '4' } }))),
         report: {
-          notice: (message) => void notices.push(message),
+          notice: ({ message }) => void notices.push(message),
           removed: (orders) => void notices.push(`${orders} removed`),
         },
       });
@@ -123,7 +125,7 @@ describe('archiving of unusual orders', () => {
     for (const item of [...items, ...unfit]) table.set(item);
     const { length } = items;
     const notices: string[] = [];
-    const { counts } = await archive.run({ report: { notice: (message) => void notices.push(message) } });
+    const { counts } = await archive.run({ report: { notice: ({ message }) => void notices.push(message) } });
     expect(counts).toMatchObject({ archived: length, removed: length - 1, unprovable: 1, unfit: 3 });
     expect(notices.join('\n')).toMatch(/sem-cliente was skipped: expected text in cliente_requisitante_id/);
     const found = new Map((await archive.rows()).map((row) => [row.ordem_id, canonicalItem(itemOf(row))]));
@@ -214,7 +216,7 @@ describe('an archive run', () => {
     const root = rows.find(({ area_id: area }) => area === 'root');
     await archive.lake.store.put(root?.published_key, 'another');
     const notices: string[] = [];
-    const report = { notice: (message: string) => void notices.push(message) };
+    const report = { notice: ({ message }: Notice) => void notices.push(message) };
     await expect(archive.run({ report }, { areaId: 'none' })).rejects.toMatchObject({
       name: 'VerificationError',
     });

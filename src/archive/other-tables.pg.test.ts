@@ -5,6 +5,7 @@ import { eachTestArchive } from '../../test/archive/each-test-archive.ts';
 import { type MemoryOrders, memoryOrders } from '../../test/archive/memory-orders.ts';
 import { endRetention, order, type TestArchive } from '../../test/archive/test-archive.ts';
 import type { TestDatabase } from '../../test/services/servers/postgres.ts';
+import type { Notice } from '../shared/notice.ts';
 import { parseAge } from './eligibility.ts';
 import { erase } from './erasure/erase.ts';
 import type { Item } from './items/item.ts';
@@ -65,7 +66,7 @@ it('counts orders missing from the DynamoDB index, and reports their ids when th
     { index: true },
   );
   const notices: string[] = [];
-  const report = { notice: (message: string) => void notices.push(message) };
+  const report = { notice: ({ message }: Notice) => void notices.push(message) };
   const { counts } = await archive.run({ table: indexed, report });
   expect(counts).toMatchObject({ archived: 1, unindexed: 2 });
   expect(notices.join()).toMatch(/about 2 orders are missing from the index/);
@@ -87,7 +88,7 @@ it.each([true, false])(
     const notices: string[] = [];
     const { counts } = await archive.run({
       table: orders,
-      report: { notice: (message) => void notices.push(message) },
+      report: { notice: ({ message }) => void notices.push(message) },
     });
     expect(counts).toMatchObject({ unknown: 1, archived: 0 });
     expect(notices).toEqual([

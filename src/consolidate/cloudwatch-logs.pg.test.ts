@@ -116,7 +116,7 @@ it('without --format, notices name it, and a table that has plain documents refu
   await fixture.put(`${firehoseKey(2)}.json.gz`, firehoseObject(record));
   const reported: string[] = [];
 
-  const { notices } = await fixture.run({ report: { notice: (text) => void reported.push(text) } });
+  const { notices } = await fixture.run({ report: { notice: ({ message }) => void reported.push(message) } });
 
   expect(await documents()).toEqual([record]);
   expect(notices.join()).toMatch(/some files were ignored.*--format cloudwatch-logs/);

@@ -191,7 +191,7 @@ describe('symbolic links', () => {
       renameSync(place('folder'), place('_kept'));
       symlinkSync(outside, place('folder'));
     };
-    await fixture.run({ report: { planned, notice: (message) => notices.push(message) } });
+    await fixture.run({ report: { planned, notice: ({ message }) => notices.push(message) } });
     expect(notices.join()).toContain('file/a.json was deferred to the next run: ');
     expect(notices.join()).toContain('links are not followed');
     expect(new Set(await documents())).toEqual(new Set(['"inside"']));
@@ -242,7 +242,7 @@ describe('deduplication', () => {
     await fixture.put('same.json', '{"s":1}', 5);
     await fixture.put('log.ndjson', '{"n":1}\n{"n":1}\n{"n":2}\n{"n":3}\n{"n":1}\n', 5);
     const notices: string[] = [];
-    const { summary } = await fixture.run({ report: { notice: (message) => notices.push(message) } });
+    const { summary } = await fixture.run({ report: { notice: ({ message }) => notices.push(message) } });
     expect(summary).toMatchObject({ files: 2, skipped: 1, documents: 5, rows: 2, duplicates: 3 });
     expect(notices).toEqual([]);
     expect((await fixture.run()).summary).toMatchObject({ files: 2, skipped: 2, bytesIn: 0 });
@@ -256,7 +256,7 @@ describe('deduplication', () => {
     await fixture.put('one/t+1+0000000001.json', '{"n":1}');
     await fixture.put('two/t+0+0000000001.json', '{"n":1}\n{"n":"other"}\n{"n":3}');
     const notices: string[] = [];
-    const first = await fixture.run({ report: { notice: (message) => notices.push(message) } });
+    const first = await fixture.run({ report: { notice: ({ message }) => notices.push(message) } });
     expect(first.summary).toMatchObject({ documents: 7, rows: 6, duplicates: 1, gaps: 0 });
     expect(notices.join()).toContain('1 document shares a Kafka offset with a different document');
     await fixture.put('three/t+0+0000000002.json', '{"n":2}\n{"n":3}\n{"n":4}');

@@ -6,6 +6,7 @@ import {
   eventsTable as table,
 } from '../../test/services/builders/consolidate.ts';
 import { type S3StandIn, startPlainS3 } from '../../test/services/servers/s3.ts';
+import type { Notice } from '../shared/notice.ts';
 import { consolidate } from './consolidate.ts';
 import { openSource } from './listing/source.ts';
 
@@ -17,7 +18,7 @@ eachTestConsolidates((made) => {
 
 const run = async ({ endpoint, region, credentials }: S3StandIn, place: string, notices: string[] = []) => {
   const source = await openSource(place, { endpoint, region, credentials, connections: 8 });
-  const report = { notice: (message: string) => notices.push(message) };
+  const report = { notice: ({ message }: Notice) => notices.push(message) };
   return (await consolidate({ ...fixture.deps, report }, { source, table })).summary;
 };
 

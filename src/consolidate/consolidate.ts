@@ -4,12 +4,14 @@ import { findTable, requireTransactions } from '../lake/lake.ts';
 import { ExpectedError } from '../platform/errors.ts';
 import { isInPass } from '../platform/jobs/in-pass.ts';
 import { type LeasedRun, runOrigin, runUnderLease } from '../platform/jobs/runs.ts';
+import { type Notice, noticeTexts, type OnNotice } from '../shared/notice.ts';
 import { plainCount } from '../shared/wording/counted.ts';
 import { refreshDomains } from './domains/refresh.ts';
 import { staleDomainNotices, staleDomains } from './domains/stale.ts';
 import { declaredDetails, formerSources } from './edits.ts';
 import { planRun, runBatches } from './ingest.ts';
 import type { Report } from './ingest-batch.ts';
+import { domainFailedNotice } from './notices.ts';
 import type { Plan } from './plan.ts';
 import { openReaders, type Readers } from './reading/pool.ts';
 import type { ConsolidateDeps, Consolidated, ConsolidateRequest, HeldRequest } from './request.ts';
@@ -127,9 +129,9 @@ const recorded = ({ progress, note }: LeasedRun, report: Report = {}): Report =>
       progress({ done, total, unit: 'files' });
       report.progress?.(files, bytes);
     },
-    notice: (message) => {
-      note(message);
-      report.notice?.(message);
+    notice: (notice) => {
+      note(notice.message);
+      report.notice?.(notice);
     },
   };
 };
@@ -167,17 +169,17 @@ const withDomains = async (
   ingested: Ingested,
 ): Promise<Consolidated> => {
   const { runId, summary, notices, incomplete } = ingested;
-  const domainNotices: string[] = [];
-  const notice = (message: string): void => {
-    domainNotices.push(message);
-    deps.report?.notice?.(message);
+  const domainNotices: Notice[] = [];
+  const notice: OnNotice = (each) => {
+    domainNotices.push(each);
+    deps.report?.notice?.(each);
   };
 
   const domains = isInPass() ? [] : (deps.domains ?? []);
   await using session = domains.length > 0 ? await openBatchSession(deps, deps.stagingFolder) : undefined;
   const { built, waiting, failures } = session
     ? await refreshDomains({ ...deps, session, notice }, { table, runId, signal })
-    : { built: [], waiting: new Map<string, string>(), failures: [] };
+    : { built: [], waiting: new Map<string, Notice>(), failures: [] };
   await deps.failpoint?.('before-feedback');
 
   const isByWorker = runOrigin().jobId !== undefined;
@@ -193,12 +195,14 @@ const withDomains = async (
   return {
     ...ingested,
     domains: built,
-    domainNotices,
+    domainNotices: noticeTexts(domainNotices),
     notices: [
       ...notices,
-      ...failures,
-      ...waiting.values(),
-      ...staleDomainNotices(stale.filter((name) => !waiting.has(name))),
+      ...noticeTexts([
+        ...failures.map((failure) => domainFailedNotice({ failure })),
+        ...waiting.values(),
+        ...staleDomainNotices(stale.filter((name) => !waiting.has(name))),
+      ]),
     ],
     incomplete: [...incomplete, ...stale.map((domain) => `${domain} is stale`)],
   };

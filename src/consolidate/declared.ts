@@ -1,4 +1,5 @@
 /** The scheduled consolidations: those in `consolidations.yml`, and those that `consolidate schedule add` stored. */
+
 import { dirname, resolve } from 'node:path';
 import { CronExpressionParser } from 'cron-parser';
 import { z } from 'zod';
@@ -6,8 +7,10 @@ import type { Config } from '../platform/config.ts';
 import type { Db } from '../platform/postgres/pool.ts';
 import { isInline, readYamlSetting } from '../platform/yaml-file.ts';
 import { messageOf } from '../shared/errors.ts';
+import type { Notice } from '../shared/notice.ts';
 import { storedFolder } from './domains/stored-folder.ts';
 import { inputFormats } from './input-format.ts';
+import { stillDeclaredNotice } from './notices.ts';
 
 type Settings = Pick<Config, 'LASTRO_CONSOLIDATIONS'>;
 
@@ -94,7 +97,7 @@ export const scheduledConsolidations = async (db: Db, settings: Settings): Promi
 };
 
 /** Returns a sentence that says so if the file declares a table, for the commands that change stored schedules. */
-export const declaredNotice = (settings: Settings, table: string): string | undefined =>
+export const declaredNotice = (settings: Settings, table: string): Notice | undefined =>
   declaredConsolidations(settings).some(({ input }) => input.table === table)
-    ? `consolidations.yml declares ${table}, and applies until you remove that entry`
+    ? stillDeclaredNotice({ table })
     : undefined;

@@ -159,7 +159,7 @@ it('options and schema files without effect get warnings', async () => {
     db: pool,
   });
 
-  expect(warnings.map(({ text }) => text)).toEqual([
+  expect(warnings.map(({ notice }) => notice.message)).toEqual([
     expect.stringContaining('without waitMb'),
     expect.stringContaining('did you mean ted.schema.json?'),
     expect.stringContaining('have no topic in their names'),

@@ -1,4 +1,5 @@
 /** What a run does and says about an edit of its consolidation's source, partitioning or schemas. */
+
 import { hash } from 'node:crypto';
 import {
   changePartitioning,
@@ -11,7 +12,14 @@ import {
 } from '../lake/lake.ts';
 import { quoteText } from '../platform/duckdb/session.ts';
 import type { Db } from '../platform/postgres/pool.ts';
-import { plainCount } from '../shared/wording/counted.ts';
+import type { Notice } from '../shared/notice.ts';
+import {
+  partitioningChangedNotice,
+  partitioningKeptNotice,
+  rejectedEventsStayNotice,
+  schemaChangedNotice,
+  sourceChangedNotice,
+} from './notices.ts';
 import type { EventSchemas } from './parsing/event-schemas.ts';
 import { pipeline } from './runs.ts';
 import { defaultPartitionBy } from './writing/tables.ts';
@@ -67,7 +75,7 @@ const schemaNotices = async (
   table: string,
   previous: Previous,
   schemaHash: string | null,
-): Promise<string[]> => {
+): Promise<Notice[]> => {
   // An earlier release stored no hash, so its schemas count as the current ones.
   const previousHash = previous.hadSchema ? (previous.schemaHash ?? schemaHash ?? 'unknown') : null;
   if (previousHash === schemaHash) {
@@ -79,16 +87,12 @@ const schemaNotices = async (
      WHERE kind = $1 AND subject = $2 AND b.quarantined > 0 AND b.counts ->> 'reasons' LIKE '%"schema: %' LIMIT 1`,
     [pipeline, table],
   );
-  const notices: string[] = [];
+  const notices: Notice[] = [];
   if (schemaHash !== null) {
-    notices.push(
-      `the schema has changed, and applies only to new events. To check the earlier ones too, while the source still has their files: remove the entry, run lastro table drop ${table} --yes --force --keep-models, and add the entry again`,
-    );
+    notices.push(schemaChangedNotice({ table }));
   }
   if (hasRejected && previous.hadSchema) {
-    notices.push(
-      `events that the earlier schema rejected stay in quarantine; to load those that are now valid: lastro quarantine replay --table ${table}`,
-    );
+    notices.push(rejectedEventsStayNotice({ table }));
   }
   return notices;
 };
@@ -101,7 +105,7 @@ export const editNotices = async (
   db: Db,
   { table, source, runId }: { table: string; source: string; runId: string },
   { schemaHash, recognised }: { schemaHash: string | null; recognised: number },
-): Promise<string[]> => {
+): Promise<Notice[]> => {
   const { rows } = await db.query<Previous>(
     `SELECT source, ${hadSchema} AS "hadSchema", details ->> 'schemaHash' AS "schemaHash" FROM runs
      WHERE ${ofEntry} AND run_id <> $3 AND counts IS NOT NULL AND state <> 'rolled_back' ORDER BY seq DESC LIMIT 1`,
@@ -114,7 +118,7 @@ export const editNotices = async (
 
   // A recognised file's events still name the earlier source, so only those of another folder can be removed by it.
   const removal = `; to remove them: lastro table delete ${table} --where "source = ${quoteText(previous.source)}"`;
-  const moved = `the source has changed from ${previous.source}: ${plainCount(recognised, 'file was', 'files were')} recognised by name and content, and not loaded again. The earlier events stay${recognised === 0 ? removal : ''}`;
+  const moved = sourceChangedNotice({ source: previous.source, recognised, removal });
   return [
     ...(previous.source === source ? [] : [moved]),
     ...(await schemaNotices(db, table, previous, schemaHash)),
@@ -138,7 +142,7 @@ export const applyPartitioning = async (
     partitionBy?: readonly PartitionBy[] | undefined;
     isDeclared?: boolean | undefined;
   },
-): Promise<{ table: Table; notices: string[] }> => {
+): Promise<{ table: Table; notices: Notice[] }> => {
   const { table: name, partitionBy, isDeclared = false } = request;
   const wasDeclared = declaredProperty in table.metadata.properties;
   const wanted = partitionBy ?? (isDeclared && wasDeclared ? defaultPartitionBy : undefined);
@@ -149,9 +153,7 @@ export const applyPartitioning = async (
   const text = partitionText(wanted.map(({ column, transform = 'identity' }) => ({ column, transform })));
   const differs = text !== partitionText(partitionFields(table));
   if (differs && hasHiveManifests(table)) {
-    const notice =
-      `${name} is not partitioned by ${text}, because the readers of its Hive manifests know its present partitions. ` +
-      `To change them, run \`lastro table hive ${name} --off\`, consolidate, compact the table, and run \`lastro table hive ${name}\``;
+    const notice = partitioningKeptNotice({ name, text });
     return { table, notices: [notice] };
   }
 
@@ -163,8 +165,6 @@ export const applyPartitioning = async (
   }
   return {
     table: changed,
-    notices: differs
-      ? [`${name} is now partitioned by ${text}; the files of earlier events keep their partitions`]
-      : [],
+    notices: differs ? [partitioningChangedNotice({ name, text })] : [],
   };
 };

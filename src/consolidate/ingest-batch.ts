@@ -6,15 +6,24 @@ import {
   type Lake,
   loadTable,
   markSuperseding,
-  readAgainText,
+  readAgainNotice,
 } from '../lake/lake.ts';
 import type { DuckSession } from '../platform/duckdb/session.ts';
 import type { Tx } from '../platform/postgres/pool.ts';
 import { openScreening } from '../platform/privacy/screening.ts';
-import { nounFor, plainCount } from '../shared/wording/counted.ts';
+import type { OnNotice } from '../shared/notice.ts';
 import type { Domain } from './domains/models.ts';
 import { logsAdvice } from './input-format.ts';
 import { type Limits, watchLimits } from './limits.ts';
+import {
+  fileDeferredNotice,
+  filesCorrectedNotice,
+  filesOverwrittenNotice,
+  logsReadAsJsonNotice,
+  moreFilesDeferredNotice,
+  offsetSharedNotice,
+  wrappedDocumentsNotice,
+} from './notices.ts';
 import type { EventSchemas } from './parsing/event-schemas.ts';
 import type { Batch, Plan } from './plan.ts';
 import type { BatchReading, Readers } from './reading/pool.ts';
@@ -42,7 +51,7 @@ export type Report = {
   /** Files and bytes that were read since the last call. */
   readonly progress?: (files: number, bytes: number) => void;
   /** Reports a warning that does not stop the run. */
-  readonly notice?: (message: string) => void;
+  readonly notice?: OnNotice;
 };
 
 export type BatchDeps = {
@@ -109,7 +118,7 @@ const attempt = async (
   const watch = watchLimits({
     limits: deps.limits,
     batch: `batch ${index + 1}`,
-    notice: (message) => deps.report?.notice?.(message),
+    notice: (notice) => deps.report?.notice?.(notice),
   });
   try {
     const reading = await readers.read(batch, {
@@ -154,11 +163,9 @@ const attempt = async (
 
     reportProblems(deps, reading, counts, keptRowsText(run, written.overwritten));
     if (written.corrected.length > 0) {
-      deps.report?.notice?.(
-        `${plainCount(written.corrected.length, 'corrected file')} replaced ${nounFor(written.corrected.length, 'its', 'their')} earlier rows`,
-      );
+      deps.report?.notice?.(filesCorrectedNotice({ corrected: written.corrected.length }));
     }
-    if (deletion) deps.report?.notice?.(readAgainText(readAgain, deletion));
+    if (deletion) deps.report?.notice?.(readAgainNotice({ files: readAgain, deletion }));
     for (const notice of screening.notices()) deps.report?.notice?.(notice);
   } finally {
     watch.stop();
@@ -180,29 +187,19 @@ const reportProblems = (
 ): void => {
   const notice = report?.notice ?? (() => {});
   for (const { file, message } of unread.slice(0, 20)) {
-    notice(`${file.folder}${file.name} was deferred to the next run: ${message}`);
+    notice(fileDeferredNotice({ folder: file.folder, name: file.name, message }));
   }
-  if (unread.length > 20)
-    notice(`${plainCount(unread.length - 20, 'more file was', 'more files were')} deferred to the next run`);
+  if (unread.length > 20) notice(moreFilesDeferredNotice({ unread: unread.length }));
   if (wrapped > 0 && !domains.some(({ parsed }) => parsed?.unwrap)) {
-    notice(
-      `${plainCount(wrapped, 'document is a JSON string or array', 'documents are JSON strings or arrays')}, and each is stored as one row; to read the events inside them, use a domain with the line \`-- unwrap: true\` (docs/data/consolidate.md)`,
-    );
+    notice(wrappedDocumentsNotice({ wrapped }));
   }
   if (logFiles > 0) {
-    notice(
-      `${plainCount(logFiles, 'file was', 'files were')} read as plain JSON; ${logsAdvice}, with a new table`,
-    );
+    notice(logsReadAsJsonNotice({ logFiles, logsAdvice }));
   }
   if (counts.rewritten > 0) {
-    notice(
-      `${plainCount(counts.rewritten, 'file was', 'files were')} overwritten with different content after ${nounFor(counts.rewritten, 'it was', 'they were')} loaded: ${nounFor(counts.rewritten, 'its', 'their')} new documents were loaded. ${keptRows}`,
-    );
+    notice(filesOverwrittenNotice({ rewritten: counts.rewritten, keptRows }));
   }
   if (counts.conflicts > 0) {
-    notice(
-      `${plainCount(counts.conflicts, 'document shares', 'documents share')} a Kafka offset with a different document: all are kept. ` +
-        'The offsets are estimates, which are wrong if the sink partitions by a field: order changes by a position in the event, such as source.lsn',
-    );
+    notice(offsetSharedNotice({ conflicts: counts.conflicts }));
   }
 };

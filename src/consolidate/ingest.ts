@@ -1,9 +1,11 @@
 /** Plans a run's batches and commits them, alone or with other workers. */
+
 import { loadTable, type Table } from '../lake/lake.ts';
 import { markIncomplete } from '../platform/jobs/outcomes/outcome.ts';
 import { removeTasks, taskResults, workOnTasks } from '../platform/jobs/run-tasks.ts';
 import type { LeasedRun } from '../platform/jobs/runs.ts';
 import { type Tx, transaction } from '../platform/postgres/pool.ts';
+import { noticeTexts } from '../shared/notice.ts';
 import { sumOf } from '../shared/sum.ts';
 import { applyPartitioning, editNotices, type RunDetails } from './edits.ts';
 import { chooseFormat, prepareTables, readsBin } from './events-table.ts';
@@ -35,7 +37,7 @@ export async function* planRun(
   const columns = table ? partitionColumns(table) : partitionBy.map(({ column }) => column);
   const listing = await readers.listing;
   signal?.throwIfAborted();
-  for (const message of listing.notices) report?.notice?.(message);
+  for (const notice of listing.notices) report?.notice?.(notice);
   yield* planRounds(
     { pool, table: name, sourceUrl: source.url, formerSources: request.formerSources },
     listing,
@@ -82,7 +84,7 @@ export const runBatches = async (
   /** Records the run's summary, in the transaction of the last commit. */
   const finish = async (tx: Tx): Promise<Ingested> => {
     const unread = unreadFiles(run.source, committed);
-    const incomplete = [...(await readers.listing).notices, ...unread.reasons];
+    const incomplete = [...noticeTexts((await readers.listing).notices), ...unread.reasons];
     await markIncomplete(tx, run.runId, incomplete);
 
     const summary = summarize(committed, {
@@ -93,7 +95,7 @@ export const runBatches = async (
       snapshotId: (await loadTable(lake, name, tx)).metadata['current-snapshot-id'] ?? null,
     });
     const recognised = sumOf(committed, ({ unchanged }) => unchanged);
-    const notices = [
+    const notices = noticeTexts([
       ...partitionNotices,
       ...ignoredNotices(total),
       ...(await emptySourceNotices(tx, run, total)),
@@ -101,7 +103,7 @@ export const runBatches = async (
       ...(request.isDeclared
         ? await editNotices(tx, run, { schemaHash: request.schemaHash ?? null, recognised })
         : await unusedSchemaNotices(tx, name, deps.schemas)),
-    ];
+    ]);
     for (const notice of notices) run.note(notice);
     await finishIngestion(tx, run, { interval, summary });
 

@@ -1,4 +1,6 @@
 import { ExpectedError } from '../platform/errors.ts';
+import type { OnNotice } from '../shared/notice.ts';
+import { nearLimitNotice } from './notices.ts';
 import type { ReadLimits } from './reading/protocol.ts';
 
 export type Limits = {
@@ -39,7 +41,7 @@ export const watchLimits = ({
 }: {
   limits: Limits;
   batch: string;
-  notice: (message: string) => void;
+  notice: OnNotice;
   rss?: () => number;
 }): { signal: AbortSignal; stop: () => void } => {
   const abort = new AbortController();
@@ -61,7 +63,7 @@ export const watchLimits = ({
       );
     } else if (used > limit * warnAt && !warned.has(what)) {
       warned.add(what);
-      notice(`${batch}: ${what} ${show(used)}, over 80 % of the limit of ${show(limit)}; ${advice}`);
+      notice(nearLimitNotice({ batch, what, used: show(used), limit: show(limit), advice }));
     }
   };
   const poll = (): void => {

@@ -1,6 +1,8 @@
 import { describe, expect, it, vi } from 'vitest';
 import { showBytes } from '../shared/bytes.ts';
+import type { Notice } from '../shared/notice.ts';
 import { defaultLimits, watchLimits } from './limits.ts';
+import { sourceEmptyNotice } from './notices.ts';
 import type { Plan } from './plan.ts';
 import { openProgress } from './progress.ts';
 
@@ -39,8 +41,8 @@ describe('progress', () => {
     pass(10);
     progress.progress(10, 1e4);
     expect(written).toEqual([]);
-    progress.notice('careful');
-    expect(written).toEqual(['\r\u001b[K', 'careful\n']);
+    progress.notice(sourceEmptyNotice({ source: 'in/', table: 'raw.events' }));
+    expect(written).toEqual(['\r\u001b[K', 'in/ has never had a file for raw.events; check its name\n']);
   });
 
   it('prints a progress line every minute when the output is not a terminal', () => {
@@ -72,7 +74,7 @@ describe('batch time and memory limits', () => {
     const notices: string[] = [];
     let memory = 790e6;
     const limits = { ...defaultLimits, memoryBytes: 1e9, batchMs: 10_000 };
-    const notice = (text: string): number => notices.push(text);
+    const notice = ({ message }: Notice): number => notices.push(message);
     const watch = watchLimits({ limits, batch: 'batch 1', notice, rss: () => memory });
     vi.advanceTimersByTime(1_000);
     expect(notices).toEqual([]);

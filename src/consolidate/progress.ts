@@ -1,5 +1,6 @@
 import { openProgressLine, type ProgressStream } from '../platform/cli/progress-line.ts';
 import { showBytes } from '../shared/bytes.ts';
+import type { Notice } from '../shared/notice.ts';
 import { counted, plainCount } from '../shared/wording/counted.ts';
 import type { Plan } from './plan.ts';
 
@@ -39,12 +40,12 @@ export const openProgress = (stream: ProgressStream, now: () => number = () => p
         deferred > 0 ? `${showCount(deferred)} deferred to a later run` : '',
         ignored > 0 ? `${showCount(ignored)} of other types ignored` : '',
       ].filter((part) => part !== '');
-      line.notice(
+      line.print(
         `${counted(files, 'file')}, ${showBytes(bytes)}, in ${plainCount(batches.length, 'batch', 'batches')}` +
           `${also.length > 0 ? ` (${also.join(', ')})` : ''}`,
       );
       if (keysAndHeaders)
-        line.notice(
+        line.print(
           `${showCount(keysAndHeaders)} of the ignored files hold Kafka Connect's keys or headers; only values are loaded`,
         );
     },
@@ -52,7 +53,7 @@ export const openProgress = (stream: ProgressStream, now: () => number = () => p
       done = { files: done.files + files, bytes: done.bytes + bytes };
       line.show(text, done.files >= total.files);
     },
-    notice: line.notice,
+    notice: ({ message }: Notice): void => line.print(message),
     end: line.end,
   };
 };

@@ -1,6 +1,8 @@
 /** What a consolidation run takes and returns. */
+
 import type { PartitionBy } from '../lake/lake.ts';
 import type { Assistance } from '../platform/jobs/run-tasks.ts';
+import type { NoticeText } from '../shared/notice.ts';
 import type { BuiltDomain } from './domains/refresh.ts';
 import type { RunDetails } from './edits.ts';
 import type { BatchDeps } from './ingest-batch.ts';
@@ -51,9 +53,9 @@ export type Consolidated = {
   readonly summary: Summary;
   readonly domains: readonly BuiltDomain[];
   /** What the refresh of the domains has already reported. */
-  readonly domainNotices: readonly string[];
+  readonly domainNotices: readonly NoticeText[];
   /** Messages that tell the user what to do about ignored files and out-of-date domain tables. */
-  readonly notices: readonly string[];
+  readonly notices: readonly NoticeText[];
   /** Number of files that could not be read. */
   readonly unread: number;
   /** Number of Kafka files that were read again, because their content changed. */

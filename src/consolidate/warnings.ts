@@ -6,6 +6,7 @@ import type { DefinitionWarning } from '../platform/cli/definition-warnings.ts';
 import { ExpectedError } from '../platform/errors.ts';
 import type { Db } from '../platform/postgres/pool.ts';
 import { nearest } from '../shared/edit-distance.ts';
+import { defineNotice, type Notice } from '../shared/notice.ts';
 import type { Consolidation } from './declared.ts';
 import { currentFolder } from './domains/stored-folder.ts';
 import {
@@ -91,12 +92,25 @@ export const refuseMisnamedSchemas = async (
   }
 };
 
+const schemaUnusableNotice = defineNotice({
+  code: 'consolidate.schema_unusable',
+  harmlessBecause: 'Events are stored whole, whether or not a schema checks them.',
+  message: ({ problem }: { problem: string }) => `--schema: ${problem}`,
+});
+
+const topicSchemaUnusedNotice = defineNotice({
+  code: 'consolidate.topic_schema_unused',
+  harmlessBecause:
+    'Events are stored whole, and a schema that nearly names an unchecked topic stops the run.',
+  message: ({ name, text }: { name: string; text: string }) => `${name}: ${text}`,
+});
+
 /** For a run with `--schema`: a notice for each file of its folder that has checked no event. */
 export const unusedSchemaNotices = async (
   db: Db,
   table: string,
   schemas: EventSchemas = [],
-): Promise<string[]> => {
+): Promise<Notice[]> => {
   const referenced = schemas.flatMap(({ references = {} }) => Object.keys(references));
   const unused = await unusedSchemas(
     db,
@@ -104,17 +118,36 @@ export const unusedSchemaNotices = async (
     schemas.flatMap(({ topic }) => topic ?? []),
   );
 
-  return schemas.flatMap(({ topic, problem }) => {
+  return schemas.flatMap(({ topic, problem }): Notice[] => {
     if (topic === undefined) {
-      return problem ? [`--schema: ${problem}`] : [];
+      return problem ? [schemaUnusableNotice({ problem })] : [];
     }
 
     const name = topic + schemaSuffix;
     const isReferenced = referenced.some((address) => address.endsWith(name));
     const text = problem ?? (isReferenced ? undefined : unused.get(topic));
-    return text ? [`${name}: ${text}`] : [];
+    return text ? [topicSchemaUnusedNotice({ name, text })] : [];
   });
 };
+
+const registryResponseNotice = defineNotice({
+  code: 'consolidate.registry_response',
+  harmlessBecause: 'Events are stored whole, whether or not a schema checks them.',
+  message: ({ problem }: { problem: string }) => problem,
+});
+
+const schemaFileUnreadNotice = defineNotice({
+  code: 'consolidate.schema_file_unread',
+  harmlessBecause: 'Events are stored whole, whether or not a schema checks them.',
+  message: ({ meant }: { meant: string }) => `it is not read; did you mean ${meant}?`,
+});
+
+const schemaUnusedNotice = defineNotice({
+  code: 'consolidate.schema_unused',
+  harmlessBecause:
+    'Events are stored whole, and a schema that nearly names an unchecked topic stops the run.',
+  message: ({ unusedReason }: { unusedReason: string }) => unusedReason,
+});
 
 /** Reads only names and texts, since compiling all schemas would slow every pass. */
 const schemaWarnings = async (
@@ -144,26 +177,33 @@ const schemaWarnings = async (
       ? await schemaProblem(file)
       : 'it accepts every event, because it is a response of the registry; keep only the schema in its field "schema"';
     if (problem !== undefined) {
-      warnings.push({ file, text: problem });
+      warnings.push({ file, notice: registryResponseNotice({ problem }) });
     }
   }
 
   const unreferenced = (names ?? []).filter((name) => !isReferenced(name));
   for (const name of unreferenced.filter((each) => !each.endsWith(schemaSuffix))) {
     const meant = name.replace(/(\.schema)?\.json$/i, schemaSuffix);
-    warnings.push({ file: join(path, name), text: `it is not read; did you mean ${meant}?` });
+    warnings.push({ file: join(path, name), notice: schemaFileUnreadNotice({ meant }) });
   }
 
   const topics = (names ?? [])
     .filter((name) => name.endsWith(schemaSuffix))
     .map((name) => name.slice(0, -schemaSuffix.length));
-  for (const [topic, text] of db ? await unusedSchemas(db, table, topics) : []) {
+  for (const [topic, unusedReason] of db ? await unusedSchemas(db, table, topics) : []) {
     if (unreferenced.includes(topic + schemaSuffix)) {
-      warnings.push({ file: join(path, topic + schemaSuffix), text });
+      warnings.push({ file: join(path, topic + schemaSuffix), notice: schemaUnusedNotice({ unusedReason }) });
     }
   }
   return warnings;
 };
+
+const waitWithoutSizeNotice = defineNotice({
+  code: 'consolidate.wait_without_size',
+  harmlessBecause: 'Files are then loaded at once, which gives the same rows sooner.',
+  message: ({ table }: { table: string }) =>
+    `${table}: waitMinutes has no effect without waitMb, the size below which files wait`,
+});
 
 /**
  * Returns the warnings about the entries of `consolidations.yml`.
@@ -180,7 +220,7 @@ export const consolidationWarnings = async (
     if (waitMinutes !== undefined && waitMb === undefined) {
       warnings.push({
         file,
-        text: `${table}: waitMinutes has no effect without waitMb, the size below which files wait`,
+        notice: waitWithoutSizeNotice({ table }),
       });
     }
     if (schema !== undefined) {

@@ -1,4 +1,5 @@
 /** The desk's part of the warnings about definitions. It is wired here, because the data folders do not import the desk's. */
+
 import { mappingWarnings, readMapping } from '../archive/archive.ts';
 import { servesAlone } from '../mandates/mandates.ts';
 import { adapterWarnings, partnerConnectionWarnings } from '../partners/partners.ts';
@@ -9,22 +10,30 @@ import { connectionsOf } from '../platform/connections/connections.ts';
 import { connectionWarnings } from '../platform/connections/warnings.ts';
 import { isInline } from '../platform/yaml-file.ts';
 import { nearest } from '../shared/edit-distance.ts';
+import { defineNotice, type Notice } from '../shared/notice.ts';
 
 const inConnections = (
   { LASTRO_CONNECTIONS: value }: Config,
-  texts: readonly string[],
+  notices: readonly Notice[],
 ): DefinitionWarning[] => {
   const file = value === undefined || isInline(value) ? 'LASTRO_CONNECTIONS' : value;
-  return texts.map((text) => ({ file, text }));
+  return notices.map((notice) => ({ file, notice }));
 };
 
 const connectionFields: WarningSource = ({ config }) =>
   inConnections(config, [...connectionWarnings(connectionsOf(config)), ...partnerConnectionWarnings(config)]);
 
+const settingReplacedNotice = defineNotice({
+  code: 'entry.setting_replaced',
+  harmlessBecause: 'The connections file is documented to take precedence, and it is used whole.',
+  message: ({ entry, name }: { entry: string; name: string }) =>
+    `${entry} replaces ${name}; unset that setting`,
+});
+
 const replacedSettings: WarningSource = ({ config, env }) => {
   const { partners, servicenow } = connectionsOf(config);
-  const replaced = (entry: string, ...settings: string[]): string[] =>
-    settings.filter((name) => env[name]).map((name) => `${entry} replaces ${name}; unset that setting`);
+  const replaced = (entry: string, ...settings: string[]): Notice[] =>
+    settings.filter((name) => env[name]).map((name) => settingReplacedNotice({ entry, name }));
 
   return inConnections(config, [
     ...(partners.default
@@ -33,6 +42,14 @@ const replacedSettings: WarningSource = ({ config, env }) => {
     ...(servicenow ? replaced('servicenow', 'SERVICENOW_URL', 'SERVICENOW_TOKEN') : []),
   ]);
 };
+
+const webhookAreaUnknownNotice = defineNotice({
+  code: 'entry.webhook_area_unknown',
+  harmlessBecause:
+    "The webhook gets fewer messages, never another area's, and the API still has every order.",
+  message: ({ name, area, advice }: { name: string; area: string; advice: string }) =>
+    `webhooks.${name}.areas: there is no area ${area}, so it gets no message; ${advice}`,
+});
 
 /** If a partner has the areas, one without orders is unknown here, so only an id in another case is a sure mistake. */
 const webhookAreas: WarningSource = async ({ config, stored }) => {
@@ -50,15 +67,13 @@ const webhookAreas: WarningSource = async ({ config, stored }) => {
   const known = rows.map(({ id }) => id);
   const knowsAll = servesAlone(config, 'parameters') && rows.some(({ isStored }) => isStored);
 
-  const texts = listed.flatMap(({ name, area }) => {
+  const notices = listed.flatMap(({ name, area }) => {
     const meant = nearest(area, known);
     const isMistake = !known.includes(area) && (knowsAll || meant?.toLowerCase() === area.toLowerCase());
     const advice = meant ? `did you mean ${meant}?` : 'correct the id, or store the area';
-    return isMistake
-      ? `webhooks.${name}.areas: there is no area ${area}, so it gets no message; ${advice}`
-      : [];
+    return isMistake ? webhookAreaUnknownNotice({ name, area, advice }) : [];
   });
-  return inConnections(config, texts);
+  return inConnections(config, notices);
 };
 
 const mappingKeys: WarningSource = async ({ config: { LASTRO_ORDERS_MAPPING: file } }) => {
@@ -67,7 +82,7 @@ const mappingKeys: WarningSource = async ({ config: { LASTRO_ORDERS_MAPPING: fil
   }
 
   const warnings = mappingWarnings(await readMapping(file));
-  return warnings.map((text) => ({ file, text }));
+  return warnings.map((notice) => ({ file, notice }));
 };
 
 /** A data worker runs no adapter, and lacks the settings that say who has the areas. */

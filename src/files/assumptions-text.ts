@@ -109,6 +109,10 @@ export const conventionText = ({ type, decimal, dateOrder, centuryStart, note }:
     .filter(Boolean)
     .join(', ');
 
+/** Whether a column's values needed no more than the usual conventions: a decimal comma, or the day first. */
+export const isRoutineColumn = ({ dateOrder, centuryStart, note }: Column): boolean =>
+  !note && (dateOrder ? dateOrder === 'dmy' : !centuryStart);
+
 /** Rejects an option for a column that no file has, which would otherwise be ignored. @throws ExpectedError */
 export const checkColumnOptions = (
   { types, decimal, dateOrder, timeZone }: ColumnOptions,

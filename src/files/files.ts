@@ -5,6 +5,7 @@ export {
   checkedTexts,
   conventionText,
   formatText,
+  isRoutineColumn,
   skippedTexts,
   totalText,
 } from './assumptions-text.ts';

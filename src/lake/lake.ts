@@ -174,7 +174,6 @@ export {
 } from './policies/decide.ts';
 export { replayEndedAccess } from './policies/ended-access.ts';
 export { guardTables } from './policies/guard-tables.ts';
-export { distinctNotices } from './policies/mask-notices.ts';
 export { recordPersonalRead } from './policies/personal-reads.ts';
 export { builtInTables, configuredPolicies, readPolicies, unmatchedEntries } from './policies/policies.ts';
 export { pseudonymColumns, pseudonymKey, pseudonymName } from './policies/pseudonyms.ts';
@@ -267,7 +266,7 @@ export { examineRows } from './policies/masks/examine.ts';
 export { replayProtections, saveProtection } from './policies/masks/saved-protection.ts';
 export { readerPolicy } from './policies/reader-policy.ts';
 export { declaredPolicy } from './policies/table-policy.ts';
-export { findUndeclared, undeclaredText } from './policies/undeclared-columns.ts';
+export { findUndeclared, undeclaredNotice } from './policies/undeclared-columns.ts';
 export { reviewConfiguredPolicies } from './policy-review.ts';
 export { searchLake } from './privacy/access/holdings.ts';
 export { answerCells, isAboutOtherPerson, type Omission, omissionsIn } from './privacy/access/omissions.ts';
@@ -337,7 +336,7 @@ export {
   deletionsOutside,
   heldCopyNotices,
   markSuperseding,
-  readAgainText,
+  readAgainNotice,
 } from './privacy/removal/deletions.ts';
 export { heldRejectsSql } from './privacy/removal/held-rejects.ts';
 export {

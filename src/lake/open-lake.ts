@@ -6,6 +6,7 @@ import { openConfiguredStore } from '../platform/store/configured-store.ts';
 import type { Store } from '../platform/store/store.ts';
 import { readOnlyStore } from '../platform/store/store.ts';
 import { messageOf } from '../shared/errors.ts';
+import { defineNotice } from '../shared/notice.ts';
 import { trackChanges } from './catalog/change-tracking.ts';
 import { openHivePublisher } from './catalog/hive-manifests.ts';
 import { jdbcCatalog } from './catalog/jdbc.ts';
@@ -158,10 +159,16 @@ export const formerAddresses = async (pool: Pool, url: string): Promise<string[]
   return rows.map((row) => row.url).filter((known) => known !== url);
 };
 
+const publicationBehindNotice = defineNotice({
+  code: 'lake.publication_behind',
+  harmlessBecause: "The commits stand in the lake's own catalog, and a worker publishes them again.",
+  message: ({ what, cause }: { what: string; cause: string }) => `${what}: ${cause}`,
+});
+
 const warn =
   (what: string) =>
   (error: unknown): void =>
-    process.emitWarning(`${what}: ${messageOf(error)}`);
+    process.emitWarning(publicationBehindNotice({ what, cause: messageOf(error) }).message);
 
 /** Imports Glue support lazily, because the AWS SDK takes a quarter of a second to load. */
 const openGlue = async (config: Config, store: Store, mirror: boolean) => {

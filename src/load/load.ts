@@ -11,13 +11,21 @@ import { ExpectedError } from '../platform/errors.ts';
 import { markIncomplete } from '../platform/jobs/outcomes/outcome.ts';
 import { type LeasedRun, runUnderLease } from '../platform/jobs/runs.ts';
 import { openScreening } from '../platform/privacy/screening.ts';
-import { counted } from '../shared/wording/counted.ts';
+import { type Notice, noticeTexts } from '../shared/notice.ts';
 import { checkCompleteness } from './completeness/check.ts';
 import { type Delivered, describeDelivered } from './completeness/deliveries.ts';
 import { rememberPrecedence } from './inputs/precedence.ts';
 import { findColumn } from './inputs/schema.ts';
 import { loadKind } from './journal.ts';
 import { memoryProperties, withMemory } from './memory.ts';
+import {
+  keyDeclaredNotice,
+  keyNotStoredNotice,
+  linkDeclaredNotice,
+  personalDeclaredNotice,
+  readersChangedNotice,
+  retentionDeclaredNotice,
+} from './notices.ts';
 import { countRows, readParts } from './parts.ts';
 import { addPersonal, noteLinkChanges, noteUndeclared, withPersonalColumns } from './personal.ts';
 import { openSteps } from './progress.ts';
@@ -73,7 +81,7 @@ const withWork = async <Result>(
   const request = withMemory(given, target.memory);
   await using session = await openLoadSession(deps, run.signal, onPercent);
   const { signal, runId } = run;
-  const startWork = async (notices: readonly string[]): Promise<Work> => ({
+  const startWork = async (notices: readonly Notice[]): Promise<Work> => ({
     ...{ deps, request, target, session, signal, runId, step },
     screening: await openScreening(deps.lake.erasures),
     notices: [...notices],
@@ -140,8 +148,8 @@ export const previewLoad = (deps: LoadDeps, request: LoadRequest): Promise<LoadS
       if (schema.key.length > 0) await winningKeys(work, { ...selection, parts }, schema.key);
       if (reading.oldRows?.counts.some((count) => count > 0)) {
         // Imported only here, to keep the start of an ordinary load short.
-        const { followerLines, followersOf } = await import('../publish/publish.ts');
-        work.notices.push(...followerLines(await followersOf(deps.pool, request.table)));
+        const { followerNotices, followersOf } = await import('../publish/publish.ts');
+        work.notices.push(...followerNotices(await followersOf(deps.pool, request.table)));
       }
       work.notices.push(...work.screening.notices());
       const files = delivered.map(({ file }) => file);
@@ -156,7 +164,7 @@ const declareKey = async (
 ): Promise<void> => {
   const missing = names.filter((name) => !findColumn(target.columns, name));
   if (missing.length > 0) {
-    notices.push(`the key was not stored: ${table} has no column ${missing.join(', ')}`);
+    notices.push(keyNotStoredNotice({ table, missing }));
     return;
   }
 
@@ -165,7 +173,7 @@ const declareKey = async (
   if (properties[keyProperty] === JSON.stringify(key)) return;
 
   await setProperties(lake, table, { [keyProperty]: JSON.stringify(key) });
-  notices.push(`declared ${key.join(', ')} the key of ${table} for later erasures; its rows are unchanged`);
+  notices.push(keyDeclaredNotice({ key, table }));
 };
 
 /**
@@ -182,14 +190,12 @@ const loadNothing = async (asked: Work, selection: Selection, run: LeasedRun): P
   if (request.personal) {
     const before = await loadTable(deps.lake, request.table);
     await addPersonal(deps.lake, before, request.personal);
-    notices.push(`declared ${Object.keys(request.personal).join(', ')} personal in ${request.table}`);
+    notices.push(personalDeclaredNotice({ personal: Object.keys(request.personal), table: request.table }));
     for (const [column, { via }] of Object.entries(request.personal))
-      if (via) notices.push(`linked ${column} to ${via}`);
+      if (via) notices.push(linkDeclaredNotice({ column, via }));
     if (request.retain) {
       const { days, from, linked = true } = request.retain;
-      notices.push(
-        `erasures keep each row${linked ? ' and its linked rows' : ''} for ${counted(days, 'day')} after ${from}`,
-      );
+      notices.push(retentionDeclaredNotice({ linked, days, from }));
     }
     noteLinkChanges(work, before);
   }
@@ -200,10 +206,10 @@ const loadNothing = async (asked: Work, selection: Selection, run: LeasedRun): P
     await setProperties(deps.lake, request.table, memoryProperties(memory));
   }
   if (request.readers && (await applyReaders(deps, request, run.fence)))
-    notices.push(`changed the readers of ${request.table} to ${readersText(request.readers)}`);
+    notices.push(readersChangedNotice({ table: request.table, readers: readersText(request.readers) }));
 
   await recordCopies(deps.pool, work, selection, run.runId);
-  return { ...summary, notices };
+  return { ...summary, notices: noticeTexts(notices) };
 };
 
 /**

@@ -25,6 +25,13 @@ import {
 } from '../lake/lake.ts';
 import { ExpectedError } from '../platform/errors.ts';
 import { findColumn } from './inputs/schema.ts';
+import {
+  linkAfterErasuresNotice,
+  linkRemovedNotice,
+  linkReplacedNotice,
+  linkSuggestedNotice,
+  personalDataMaskedNotice,
+} from './notices.ts';
 import type { LoadRequest } from './request.ts';
 import type { Work } from './work.ts';
 
@@ -196,16 +203,9 @@ export const noteLinkChanges = ({ request, target, screening, notices }: Work, b
     const earlier = known.get(name)?.via;
     if (!('via' in column) || column.via === earlier) continue;
 
-    if (column.via && earlier)
-      notices.push(
-        `replaced the link from ${name} to ${earlier}: erasures now take its codes to be those of ${column.via}. If they are not, declare ${name}:via=${earlier} again`,
-      );
-    if (!column.via)
-      notices.push(`removed the link from ${name} to ${earlier}; erasures no longer follow it`);
-    else if (mayHaveErasedPeople)
-      notices.push(
-        `earlier erasures did not follow the link from ${name}: repeat \`lastro erase CPF --reference REFERENCE\` for each one that \`lastro suppression\` lists, unless the person has come back. That finds their rows only if the link leads to its table's key, or to a column that was linked at the time`,
-      );
+    if (column.via && earlier) notices.push(linkReplacedNotice({ name, earlier, via: column.via }));
+    if (!column.via) notices.push(linkRemovedNotice({ name, earlier }));
+    else if (mayHaveErasedPeople) notices.push(linkAfterErasuresNotice({ name }));
   }
 };
 
@@ -243,9 +243,7 @@ const noteLinks = async (
   const links = isIdentified ? [] : await findPossibleLinks({ lake, policies }, request.table, columns);
   const [link] = links;
   if (link)
-    notices.push(
-      `${link.column} is named like a code in ${link.via}: if these rows are those people's, add ${linkOption(link)}, so that access answers, holds and erasures include them`,
-    );
+    notices.push(linkSuggestedNotice({ column: link.column, via: link.via, option: linkOption(link) }));
 };
 
 /** Says in one line which columns are masked although nothing declares them, if `before` did not mask them. */
@@ -263,7 +261,7 @@ const noteFound = (work: Work, before: TableProperties, after: TableProperties, 
     (name) => !maskedIn(before).includes(name) && !declared.includes(name),
   );
   if (found.length > 0) {
-    notices.push(`${verb} the personal data in ${found.join(', ')}; --personal COLUMN:clear shows a column`);
+    notices.push(personalDataMaskedNotice({ verb, found }));
   }
 };
 

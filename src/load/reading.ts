@@ -3,6 +3,7 @@ import { uuidNotices } from '../platform/columns/glue-notice.ts';
 import { ExpectedError } from '../platform/errors.ts';
 import { FileError } from '../platform/io/file-error.ts';
 import { sizeOf } from '../platform/io/source.ts';
+import { distinctNotices, type Notice } from '../shared/notice.ts';
 import { refuseSuccessors } from './changed-files/successors.ts';
 import { describeInput, type Input, type SourceFile } from './inputs/input.ts';
 import { learnFrom, withTypes } from './inputs/learn.ts';
@@ -20,9 +21,9 @@ import type { Recipe } from './recipe/recipe.ts';
 import { isBlank, isDispensable, withoutDamaged } from './replacing/damaged.ts';
 import { fingerprintSuffix } from './replacing/file-values.ts';
 import type { HeldBack } from './replacing/held-back.ts';
-import { readAgainNotices } from './replacing/notices.ts';
 import { findOldRows, type OldRows } from './replacing/old-rows.ts';
 import { withoutOutdated } from './replacing/outdated.ts';
+import { readAgainNotices } from './replacing/read-again.ts';
 import { type Replacement, requireValues, selectReplacing } from './replacing/select.ts';
 import { copyFromDatabase } from './sources/copy-database.ts';
 import { isDamage } from './sources/damage.ts';
@@ -115,7 +116,7 @@ export const fetchFiles = async (work: Work): Promise<Fetched> => {
     isRemembered: stated.member === undefined,
     listsDamaged: !request.replace,
     signal,
-    notice: (text: string) => void notices.push(text),
+    notice: (notice: Notice) => void notices.push(notice),
   };
   step('fetching');
   const listed: (ListedFile | DatabaseFile)[] = [];
@@ -241,7 +242,7 @@ const inspectFile = async (
 export const inspectFiles = async (work: Work, selection: Selection): Promise<Reading> => {
   const { request, target, notices } = work;
   const inputs: Reading['inputs'][number][] = [];
-  const contradictions = new Set<string>();
+  const contradictions: Notice[] = [];
   const { replacement } = selection;
   let { recipe } = selection;
   let bytes = 0;
@@ -268,7 +269,7 @@ export const inspectFiles = async (work: Work, selection: Selection): Promise<Re
     target,
     inputs.map(({ input }) => input),
   );
-  notices.push(...contradictions, ...renameNotices(request, target), ...schema.notices);
+  notices.push(...distinctNotices(contradictions), ...renameNotices(request, target), ...schema.notices);
 
   const newColumns = target.columns.length === 0 ? schema.columns : schema.added;
   if (work.deps.usesGlue) notices.push(...uuidNotices(newColumns, 'pass --type COLUMN=string'));

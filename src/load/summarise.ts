@@ -1,3 +1,4 @@
+import { noticeTexts } from '../shared/notice.ts';
 import { sum } from '../shared/sum.ts';
 import type { Reading, Selection } from './reading.ts';
 import { type FileSummary, type LoadSummary, modeOf } from './summary.ts';
@@ -37,6 +38,6 @@ export const summaryOf = (
       .map(({ name }) => name),
     files,
     alreadyLoaded: repeated,
-    notices,
+    notices: noticeTexts(notices),
   };
 };

@@ -1,4 +1,5 @@
-import { type Assumptions, conventionText } from '../files/files.ts';
+import { type Assumptions, conventionText, isRoutineColumn } from '../files/files.ts';
+import type { NoticeText } from '../shared/notice.ts';
 import type { FileValues } from './journal.ts';
 import type { NamedColumn } from './recipe/recipe.ts';
 import type { HeldBack } from './replacing/held-back.ts';
@@ -42,6 +43,8 @@ export type FileSummary = {
   readonly assumptions: ReportedAssumptions | null;
   /** For each table column, its title in the file and the assumptions made about its values. */
   readonly columns: readonly { readonly name: string; readonly title: string; readonly note: string }[];
+  /** The columns whose values needed more than a convention. Only the printed summary uses it. */
+  readonly unusualColumns: readonly string[];
 };
 
 export type ReplacedValue = {
@@ -74,7 +77,7 @@ export type LoadSummary = {
   readonly files: readonly FileSummary[];
   /** Files that were not read because their content was loaded before, by `runId` or by this load. */
   readonly alreadyLoaded: readonly { readonly name: string; readonly runId?: string }[];
-  readonly notices: readonly string[];
+  readonly notices: readonly NoticeText[];
   /** In a dry run of `--replace`: how many rows the table has now. */
   readonly rowsBefore?: number;
   /** In a dry run: the first rows, as text. */
@@ -94,6 +97,8 @@ export const fileSummary = (
 ): FileSummary => {
   const notes =
     'text' in input ? input.text.columns.map(conventionText) : input.typed.columns.map(({ note }) => note);
+  const areRoutine = 'text' in input ? input.text.columns.map(isRoutineColumn) : notes.map((note) => !note);
+
   return {
     name: input.file.name,
     rows,
@@ -107,5 +112,6 @@ export const fileSummary = (
       title: input.columns[at]?.title ?? name,
       note: notes[at] ?? '',
     })),
+    unusualColumns: names.filter((_, at) => areRoutine[at] === false),
   };
 };

@@ -1,5 +1,6 @@
 import type { DuckSession } from '../platform/duckdb/session.ts';
 import type { Screening } from '../platform/privacy/screening.ts';
+import type { Notice } from '../shared/notice.ts';
 import type { RecordedFile } from './journal.ts';
 import type { Memory } from './memory.ts';
 import type { Steps } from './progress.ts';
@@ -30,7 +31,7 @@ export type Target = {
   /** Who may read the table according to its current metadata, as opposed to what the load requests. */
   readonly readers: LoadRequest['readers'];
   /** What the request's recipe does not change. */
-  readonly notices?: readonly string[];
+  readonly notices?: readonly Notice[];
 };
 
 /** The dependencies and state of one load. */
@@ -43,7 +44,7 @@ export type Work = {
   /** The load's run id; null in a dry run. */
   readonly runId: string | null;
   readonly screening: Screening;
-  readonly notices: string[];
+  readonly notices: Notice[];
   /** The format in which this load writes CPFs or CNPJs, by key column. */
   readonly spellings: Map<string, 'plain' | 'punctuated' | 'mixed'>;
   readonly step: Steps['step'];

@@ -18,6 +18,7 @@ import { markIncomplete } from '../platform/jobs/outcomes/outcome.ts';
 import type { LeasedRun } from '../platform/jobs/runs.ts';
 import { journalTableChange } from '../platform/journal/table-changes.ts';
 import { messageOf } from '../shared/errors.ts';
+import { noticeTexts } from '../shared/notice.ts';
 import { sum } from '../shared/sum.ts';
 import { plainCount } from '../shared/wording/counted.ts';
 import { checkCompleteness } from './completeness/check.ts';
@@ -289,5 +290,5 @@ export const writeAndCommit = async (
     const lakeDeps = { ...deps, policies: deps.policies, session: work.session };
     work.notices.push(...(await expiredRowNotices(lakeDeps, staged.basis, committed.snapshotId)));
   }
-  return committed;
+  return { ...committed, notices: noticeTexts(work.notices) };
 };

@@ -168,7 +168,7 @@ export const applyEntries = async <Preview>(
   if (errorCount > 0) return { ok: false, errors: errors.sort((a, b) => a.line - b.line), errorCount };
 
   warnings.push(
-    ...missingKeyNotices(screening.unreadable).map((message) => ({ line: 1, field: '', message })),
+    ...missingKeyNotices(screening.unreadable).map(({ message }) => ({ line: 1, field: '', message })),
   );
   warnings.unshift(...kept.map(({ line, message }) => ({ line, field: '', message })));
   const found = {

@@ -8,7 +8,7 @@ import {
 import { cnpjNumber } from '../../test/services/builders/document-numbers.ts';
 import type { OrderView } from '../orders/view/view.ts';
 import type { Preview } from './changes/schema.ts';
-import { findAreaWarnings } from './conversion/stored-warnings.ts';
+import { areaWarningLines } from './conversion/stored-warnings.ts';
 import type { Area } from './model/schema.ts';
 
 const loan = 'sign_credit_contract';
@@ -201,7 +201,7 @@ describe('a stored edit', () => {
 
     expect(first.stderr.match(/did you mean|has no effect/g)).toEqual(['did you mean', 'has no effect']);
     expect(second.stderr.match(/did you mean|has no effect/g)).toEqual(['has no effect']);
-    expect(await findAreaWarnings(desk.db, new Date(Date.now() + 60_000))).toEqual([
+    expect(await areaWarningLines(desk.db, new Date(Date.now() + 60_000))).toEqual([
       expect.stringContaining('area ODD: guarantorPower: has no effect'),
     ]);
   });

@@ -15,7 +15,7 @@ export {
 export type { AffectedOrder, OpenOrders } from './changes/schema.ts';
 export { parseOption } from './commands/options.ts';
 export { openSources } from './commands/sources.ts';
-export { findAreaWarnings, findWarnings } from './conversion/stored-warnings.ts';
+export { areaWarningLines, findWarnings } from './conversion/stored-warnings.ts';
 export { withoutDoubts } from './doubts/signed-orders.ts';
 export { companyDoubtsText, storedDoubts } from './doubts/stored-doubts.ts';
 export { eraseFromMandates, type MandateErasure, namesErasedPerson } from './erasure/erasure.ts';

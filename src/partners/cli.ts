@@ -3,7 +3,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { Argument } from 'commander';
 import { type CliContext, type RegisterCommands, writeOutput } from '../platform/cli/context.ts';
-import { formatWarning } from '../platform/cli/definition-warnings.ts';
+import { locateWarning } from '../platform/cli/definition-warnings.ts';
 import { effect } from '../platform/cli/effects.ts';
 import { jsonOption } from '../platform/cli/json-option.ts';
 import type { Config } from '../platform/config.ts';
@@ -11,6 +11,7 @@ import { connectionsOf } from '../platform/connections/connections.ts';
 import { ExpectedError } from '../platform/errors.ts';
 import { codeOf, messageOf } from '../shared/errors.ts';
 import { maskText } from '../shared/mask.ts';
+import { distinctNotices, type Notice, noticeTexts, type OnNotice, prefixNotice } from '../shared/notice.ts';
 import { plainCount } from '../shared/wording/counted.ts';
 import { type AdapterExample, type Operation, type PartnerAdapter, partnerOf } from './adapters/adapter.ts';
 import { type AdapterViolation, checkPartnerAdapter } from './adapters/conformance.ts';
@@ -22,6 +23,7 @@ import { runAdapter } from './adapters/run.ts';
 import { adapterTemplate } from './adapters/scaffold.ts';
 import { openProbe, partnerConnections } from './connection.ts';
 import type { Exchange, Reply } from './exchange.ts';
+import { examplesMismatchNotice, operationUncheckedNotice, webhookAreaUnknownNotice } from './notices.ts';
 import { adapterWarnings } from './warnings.ts';
 
 type Json = { json?: boolean };
@@ -35,7 +37,7 @@ type Result = {
 };
 
 /** What the examples show besides their results. It changes no exit code. */
-type Seen = { readonly results: ExampleResult[]; readonly warnings: string[] };
+type Seen = { readonly results: ExampleResult[]; readonly warnings: Notice[] };
 
 const checkExample = async (
   config: Config,
@@ -57,7 +59,7 @@ const checkExample = async (
 
   try {
     const { operation } = adapter;
-    const warn = (text: string): void => void seen.warnings.push(`${operation}: ${text}`);
+    const warn: OnNotice = (notice) => void seen.warnings.push(prefixNotice(`${operation}: `, notice));
     const { value, output, recorded } = await runAdapter(adapter, input, send, warn);
     seen.results.push({ operation, value });
 
@@ -79,19 +81,19 @@ const checkExample = async (
 const unknownWebhookAreas = async (
   config: Config,
   adapter: PartnerAdapter<'parameters'> | undefined,
-): Promise<string[]> => {
+): Promise<Notice[]> => {
   const { parameters: connection } = partnerConnections(config);
   if (!adapter || !connection || config.MANDATES_FIRST || config.MANDATES_SERVE?.includes('parameters')) {
     return [];
   }
 
   await using probe = openProbe('parameters', connection);
-  const warnings: string[] = [];
+  const warnings: Notice[] = [];
   for (const [name, { areas = [] }] of Object.entries(connectionsOf(config).webhooks)) {
     for (const areaId of areas) {
       const found = await runAdapter(adapter, { areaId }, probe.send).catch(() => undefined);
       if (found?.value === null) {
-        warnings.push(`webhooks.${name}.areas: parameters has no area ${areaId}, so it gets no message`);
+        warnings.push(webhookAreaUnknownNotice({ name, areaId }));
       }
     }
   }
@@ -109,13 +111,11 @@ const check = async (context: CliContext, only: Operation | undefined, { json }:
 
   const connections = partnerConnections(config);
   const results: Result[] = [];
-  const seen: Seen = { results: [], warnings: (await adapterWarnings(config)).map(formatWarning) };
+  const seen: Seen = { results: [], warnings: (await adapterWarnings(config)).map(locateWarning) };
   for (const adapter of adapters as PartnerAdapter[]) {
     const { operation, examples } = adapter;
     if (isLacking(connections, operation)) {
-      context.stderr.write(
-        `note: ${operation} is not checked, because its connection has \`lacks: [${operation}]\`\n`,
-      );
+      context.stderr.write(`note: ${operationUncheckedNotice({ operation }).message}\n`);
       continue;
     }
     if (examples.length === 0)
@@ -141,11 +141,12 @@ const check = async (context: CliContext, only: Operation | undefined, { json }:
   const areas = adapters.some(({ operation }) => operation === 'parameters')
     ? await unknownWebhookAreas(config, loaded.parameters)
     : [];
-  for (const warning of new Set([...seen.warnings, ...mismatchesOf(seen.results), ...areas])) {
+  const mismatches = mismatchesOf(seen.results).map((mismatch) => examplesMismatchNotice({ mismatch }));
+  for (const warning of noticeTexts(distinctNotices([...seen.warnings, ...mismatches, ...areas]))) {
     context.stderr.write(`warning: ${warning}\n`);
   }
   for (const notice of builtInNotices(loaded, connections, config.MANDATES_SERVE)) {
-    context.stderr.write(`note: ${notice}\n`);
+    context.stderr.write(`note: ${notice.message}\n`);
   }
   if (results.some(({ passed }) => !passed)) context.setExitCode(1);
 };

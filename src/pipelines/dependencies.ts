@@ -5,6 +5,7 @@ import { formatBrokenFile } from '../platform/cli/declared-files.ts';
 import { workFolder } from '../platform/cli/temp-dir.ts';
 import { connectionsOf } from '../platform/connections/connections.ts';
 import { commandAssistance } from '../platform/jobs/assistance.ts';
+import { printNotices } from '../shared/notice.ts';
 import { openTransport } from './extract/http.ts';
 import { type Catalogue, loadPipelines } from './registry.ts';
 import { pipelineAssist } from './runs.ts';
@@ -35,7 +36,7 @@ export const openCommandDeps = async (context: CliContext): Promise<CommandDeps>
     lake,
     files: await openLakeCache(lake, join(folder, 'pipelines-cache')),
     clock: () => new Date(),
-    notice: (message) => void context.stderr.write(`${message}\n`),
+    notice: printNotices(context.stderr),
     env: context.env,
     send: transport.send,
     engine: openOnDemand,

@@ -4,6 +4,7 @@ import { whenFree } from '../platform/jobs/when-free.ts';
 import { shrinksTooMuch } from '../shared/completeness.ts';
 import { messageOf } from '../shared/errors.ts';
 import { newId } from '../shared/ids.ts';
+import { noticeTexts } from '../shared/notice.ts';
 import {
   type CompareDeps,
   type Comparison,
@@ -114,7 +115,7 @@ export const runDueChecks = async (
     );
 
     const failures = [
-      ...qualityNotices(report),
+      ...noticeTexts(qualityNotices(report)),
       ...wouldStop.map(
         ({ name }) =>
           `check "${name}" only warns about the stored rows, but will stop the next load that keeps them`,

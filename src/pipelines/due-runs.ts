@@ -1,4 +1,5 @@
 /** Which pipelines and checks a worker runs now. Windows missed during downtime are due, since the ledger decides. */
+
 import type { Pool } from 'pg';
 import { staleModels, waitingModels } from '../lake/lake.ts';
 import { lastCompleted } from '../platform/jobs/completions.ts';
@@ -6,6 +7,7 @@ import { failingSubjects } from '../platform/jobs/latest-runs.ts';
 import type { RunWorkDeps } from '../platform/jobs/perform.ts';
 import { failedCommand } from '../platform/jobs/retry-policy.ts';
 import type { DueRun } from '../platform/jobs/work.ts';
+import type { Notice } from '../shared/notice.ts';
 import { wallClock } from '../shared/zones.ts';
 import { isConfigured, pipelinesInUse, type UseDeps } from './built-in-use.ts';
 import { lastTime, nextTime } from './definition/cron.ts';
@@ -15,6 +17,7 @@ import { type CadenceName, cadencesOf } from './definition/windows.ts';
 import { dueWindows } from './due-windows.ts';
 import { goldTable } from './gold/gold.ts';
 import { retireRemoved } from './monitoring/removed-pipelines.ts';
+import { decisionAwaitedNotice, notYetDueNotice } from './notices.ts';
 import { awaitedDecision, isListOutdated, recordDefinition } from './outdated/outdated.ts';
 import { dueChecks, hasNewChecks } from './quality/outcomes.ts';
 import { type Listed, type PipelineFiles, scheduledPipelines } from './registry.ts';
@@ -154,25 +157,25 @@ export const pipelinesToCheck = (deps: DueDeps): Finder<{ pipeline: string }> =>
 };
 
 /** Names the stored days that an edit has outdated, with the command that reloads them. */
-export const outdatedNotices = async (deps: DueDeps): Promise<string[]> => {
+export const outdatedNotices = async (deps: DueDeps): Promise<Notice[]> => {
   const { db, env = {}, missingAddress } = deps;
-  const notices: string[] = [];
+  const notices: Notice[] = [];
 
   for (const { pipeline } of (await scheduledPipelines(deps)).listed) {
-    const notice = missingAddress?.(pipeline)
+    const decision = missingAddress?.(pipeline)
       ? undefined
       : await awaitedDecision({ pool: db, env }, pipeline);
-    if (notice !== undefined) {
-      notices.push(`pipeline ${pipeline.name}: ${notice}`);
+    if (decision !== undefined) {
+      notices.push(decisionAwaitedNotice({ name: pipeline.name, decision }));
     }
   }
   return notices;
 };
 
 /** Says when each day is due that has ended, but waits for its pipeline's `cron`. */
-export const notYetDue = async (deps: DueDeps): Promise<string[]> => {
+export const notYetDue = async (deps: DueDeps): Promise<Notice[]> => {
   const now = deps.clock();
-  const notices: string[] = [];
+  const notices: Notice[] = [];
 
   for (const { pipeline } of (await scheduledPipelines(deps)).listed) {
     const { name, zone = 'UTC' } = pipeline;
@@ -193,9 +196,7 @@ export const notYetDue = async (deps: DueDeps): Promise<string[]> => {
       .toISOString()
       .slice(0, 16)
       .replace('T', ' ');
-    notices.push(
-      `pipeline ${name}: ${day} is due at ${time} (${zone}); to fetch earlier, set \`cron\` in its windows (now "${cron}")`,
-    );
+    notices.push(notYetDueNotice({ name, day, time, zone, cron }));
   }
   return notices;
 };

@@ -145,7 +145,7 @@ const alertOnAll = async (deps: PipelineWorkDeps): Promise<void> => {
 
   // A pass prints these itself.
   for (const notice of deps.appliesChangedDefinitions ? [] : await outdatedNotices(deps)) {
-    deps.log.warn(notice);
+    deps.log.warn(notice.message);
   }
 };
 

@@ -6,7 +6,6 @@ import type { Fence } from '../platform/ledger/leases.ts';
 import * as ledger from '../platform/ledger/ledger.ts';
 import { frontier } from '../platform/ledger/queries.ts';
 import type { Tx } from '../platform/postgres/pool.ts';
-import { plainCount } from '../shared/wording/counted.ts';
 import { type CaptureRequest, captureWindow } from './capture/capture-window.ts';
 import { isReplacedColumn } from './compare/replaced-column.ts';
 import type { Pipeline } from './definition/declaration.ts';
@@ -15,6 +14,7 @@ import { type CadenceName, returnsChanges } from './definition/windows.ts';
 import type { DueWindow } from './due-windows.ts';
 import { PipelineError } from './errors.ts';
 import { capturesOf, latestWatermarked } from './extract/capture-sets.ts';
+import { pagesReadNotice, positionUnacknowledgedNotice, windowEndedNotice } from './notices.ts';
 import { newRun, type RunReport, runDetails } from './runs.ts';
 import type { LazySession } from './session.ts';
 import { captureEvents } from './streams/captured-events.ts';
@@ -115,7 +115,9 @@ export const loadWindow = async (
       },
     );
     await acknowledge(held, cadence);
-    deps.notice?.(`${name}: ${cadence} [${from.toISOString()}, ${to.toISOString()}) ${state}`);
+    deps.notice?.(
+      windowEndedNotice({ name, cadence, from: from.toISOString(), to: to.toISOString(), state }),
+    );
     const isDeferred = state === 'deferred';
     return {
       runId,
@@ -160,9 +162,7 @@ const pageProgress = (
     run.progress({ done: pages, unit: 'pages' });
     if (performance.now() - shownAt < progressEveryMs) return;
     shownAt = performance.now();
-    deps.notice?.(
-      `${pipeline.name}: ${plainCount(pages, 'page')} of ${cadence === 'hourly' ? 'an' : 'a'} ${cadence} window`,
-    );
+    deps.notice?.(pagesReadNotice({ name: pipeline.name, pages, cadence }));
   };
 };
 
@@ -196,7 +196,7 @@ const acknowledge = async ({ deps, pipeline }: LeasedPipeline, cadence: CadenceN
   try {
     await source.acknowledge(watermark, deps.env);
   } catch (error) {
-    deps.notice?.(`${name}: could not acknowledge position ${watermark} to the source: ${String(error)}`);
+    deps.notice?.(positionUnacknowledgedNotice({ name, watermark, cause: String(error) }));
   }
 };
 

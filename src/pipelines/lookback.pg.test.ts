@@ -6,6 +6,7 @@ import { testDatabase } from '../../test/services/servers/postgres.ts';
 import { skip } from '../platform/ledger/ledger.ts';
 import { findHoles } from '../platform/ledger/queries.ts';
 import { transaction } from '../platform/postgres/pool.ts';
+import type { Notice } from '../shared/notice.ts';
 import { definePipeline } from './define.ts';
 import { pipelineStatus } from './monitoring/status.ts';
 import { rollbackPipeline } from './rollback.ts';
@@ -49,7 +50,7 @@ const rolledBack = async (name: string, { last = 3, keepsOut = false } = {}) => 
   await loadUpTo(2);
   const run = (await loadUpTo(last)).windows[0]?.runId ?? '';
   const notices: string[] = [];
-  const deps = { ...fixture.deps, notice: (text: string) => notices.push(text) };
+  const deps = { ...fixture.deps, notice: ({ message }: Notice) => notices.push(message) };
   await rollbackPipeline(deps, pipeline, {
     run,
     before: true,

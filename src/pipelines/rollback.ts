@@ -18,6 +18,7 @@ import type { Tx } from '../platform/postgres/pool.ts';
 import type { Pipeline } from './definition/declaration.ts';
 import { type CadenceName, isoWindow, lookbackOf } from './definition/windows.ts';
 import { refreshDependentGold } from './gold/refresh.ts';
+import { downstreamFailedNotice, lookbackReturnsNotice } from './notices.ts';
 import { rebuildSilver, recordFreshness, underLease } from './run.ts';
 import { doneRuns, type RunSnapshots, writeSilverState } from './runs.ts';
 import { historyTable, quarantineTable, silverTable } from './schema/silver-tables.ts';
@@ -77,14 +78,15 @@ export const rollbackPipeline = (
       if (isExpired) await rebuildSilver({ deps, pipeline, session: async () => session, ...held }, true);
       return done;
     });
-    if (returning) deps.notice?.(lookbackNotice(pipeline, returning));
+    if (returning)
+      deps.notice?.(lookbackReturnsNotice({ name: pipeline.name, from: returning.toISOString() }));
 
     const { gold, failures, ownError } = await refreshDependentGold(deps, async () => session, pipeline, {
       signal,
     });
     await recordFreshness(deps, async () => session, pipeline, gold);
     if (ownError) throw ownError;
-    for (const { error } of failures) deps.notice?.(error);
+    for (const { error } of failures) deps.notice?.(downstreamFailedNotice({ error }));
     // `to` is the run whose state was restored, or null for the state before the first run. `windows` are the
     // time windows that the ledger now marks as missing.
     return { pipeline: pipeline.name, to: target?.runId ?? null, undone, windows, gold };
@@ -216,6 +218,3 @@ const leaveSets = async (
   }
   return returning;
 };
-
-const lookbackNotice = ({ name }: Pipeline, from: Date): string =>
-  `The lookback of ${name} will request the undone windows again, from ${from.toISOString()}. If the source is still wrong, keep each hole out: lastro ledger skip ID --keep-out --reason TEXT. A rollback with --keep-out does that at once.`;

@@ -25,6 +25,7 @@ import { type LeasedPipeline, loadWindow, type WindowOutcome } from './load-wind
 import { findLostKeys, type LostKeys } from './lost-keys.ts';
 import { abandonedWindows, describeMissing } from './missing-windows.ts';
 import { measureFreshness } from './monitoring/freshness.ts';
+import { freshnessUnmeasuredNotice } from './notices.ts';
 import { type Outdated, outdatedSets, recordDefinition } from './outdated/outdated.ts';
 import { markReplaced, removeOutdatedRows } from './outdated/reload.ts';
 import { forgetSourceChecks } from './quality/outcomes.ts';
@@ -237,7 +238,7 @@ export const recordFreshness = async (
   );
   for (const each of [pipeline, ...others]) {
     await measureFreshness(deps, session, each).catch((error: unknown) =>
-      deps.notice?.(`freshness of ${each.name} was not measured: ${String(error)}`),
+      deps.notice?.(freshnessUnmeasuredNotice({ name: each.name, cause: String(error) })),
     );
   }
 };

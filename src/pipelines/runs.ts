@@ -2,6 +2,7 @@ import { assistKind } from '../platform/jobs/run-tasks.ts';
 import { listRuns } from '../platform/jobs/runs.ts';
 import type { Window } from '../platform/ledger/ledger.ts';
 import type { Db, Tx } from '../platform/postgres/pool.ts';
+import type { NoticeText } from '../shared/notice.ts';
 import type { Pipeline } from './definition/declaration.ts';
 import { definitionHash, layoutHash, silverHash } from './definition/fingerprints.ts';
 import type { CadenceName } from './definition/windows.ts';
@@ -28,7 +29,7 @@ export type RunReport = {
   readonly quarantined?: number;
   /** Set by a rebuild, whose other counts cover all of bronze: the entries that the quarantine did not have before. */
   readonly newEntries?: number;
-  readonly notices?: readonly string[];
+  readonly notices?: readonly NoticeText[];
   /** What the run left undone; see `markIncomplete`. */
   readonly incomplete?: readonly string[];
   readonly seconds?: number;

@@ -1,6 +1,7 @@
 import type { Pool } from 'pg';
 import type { FileCache, Lake, LakeEngine } from '../lake/lake.ts';
 import type { Assistance } from '../platform/jobs/run-tasks.ts';
+import type { OnNotice } from '../shared/notice.ts';
 import type { Pipeline } from './definition/declaration.ts';
 import type { Transport } from './extract/http.ts';
 import type { FailpointHook } from './fault-injection.ts';
@@ -28,5 +29,5 @@ export type PipelineDeps = {
   readonly sleep?: (ms: number, signal: AbortSignal) => Promise<void>;
   readonly failpoint?: FailpointHook;
   /** Receives human-readable progress messages. */
-  readonly notice?: (message: string) => void;
+  readonly notice?: OnNotice;
 };

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { noticeTexts } from '../shared/notice.ts';
 import { pipelineKit } from './define.ts';
 import { requestHash } from './definition/fingerprints.ts';
 import type { PipelineInput } from './definition/input.ts';
@@ -96,7 +97,9 @@ it.each<[Partial<PipelineInput>, string[]]>([
       });
 
     if (expected.every((text) => harmless.includes(text))) {
-      expect(pipelineWarnings(define())).toEqual(expected.map((text) => expect.stringContaining(text)));
+      expect(noticeTexts(pipelineWarnings(define()))).toEqual(
+        expected.map((text) => expect.stringContaining(text)),
+      );
     } else {
       for (const text of expected) expect(define).toThrow(text);
     }

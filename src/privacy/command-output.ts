@@ -4,6 +4,7 @@ import { ExpectedError } from '../platform/errors.ts';
 import { installationKeys } from '../platform/security/installation-secrets.ts';
 import type { SigningKeys } from '../platform/security/signing-keys.ts';
 import { writeOut } from '../reports/reports.ts';
+import { defineNotice } from '../shared/notice.ts';
 import { openCommandSigner } from '../signed-pdf/signed-pdf.ts';
 import { type PrivacyDocument, signedPdf } from './documents.ts';
 
@@ -13,6 +14,12 @@ export type OutOptions = { out?: string; force?: boolean; json?: boolean };
 export const jsonReport = (report: object): string => `${JSON.stringify(report, null, 2)}\n`;
 
 const isPdfPath = (path: string): boolean => /\.pdf$/i.test(path);
+
+const pdfUnverifiableNotice = defineNotice({
+  code: 'privacy.pdf_unverifiable',
+  harmlessBecause: "The document's content is the same, and a verification fails instead of passing wrongly.",
+  message: ({ cause }: { cause: string }) => `\`lastro quorum verify\` will not verify this PDF: ${cause}`,
+});
 
 /**
  * Returns the keys that sign a PDF's manifest. If they are unavailable, warns, and the PDF is issued
@@ -24,7 +31,7 @@ const manifestKeys = async (context: CliContext): Promise<SigningKeys | undefine
   } catch (error) {
     if (!(error instanceof ExpectedError)) throw error;
 
-    context.stderr.write(`warning: \`lastro quorum verify\` will not verify this PDF: ${error.message}\n`);
+    context.stderr.write(`warning: ${pdfUnverifiableNotice({ cause: error.message }).message}\n`);
     return undefined;
   }
 };

@@ -69,7 +69,7 @@ const setPeriod = async (context: CliContext, areaId: string, period: string, op
   const warning = await withOpened(openConfiguredLake({ config, pool: db }), ({ lake }) =>
     checkArea({ db, lake }, areaId, commandFor),
   );
-  if (warning) await write(context.stderr, `warning: ${warning}\n`);
+  if (warning) await write(context.stderr, `warning: ${warning.message}\n`);
 
   const now = new Date();
   const effect = await retentionEffect(db, { areaId, months, now });

@@ -6,7 +6,9 @@ import { guardTables, recordPersonalRead } from '../lake/lake.ts';
 import { workFolder } from '../platform/cli/temp-dir.ts';
 import { ExpectedError } from '../platform/errors.ts';
 import { copyInto } from '../platform/postgres/copy.ts';
+import type { Notice } from '../shared/notice.ts';
 import { type ColumnDeps, columnsOf, selectSql } from './columns.ts';
+import { columnEmptiedNotice, personalColumnsLeftOutNotice } from './notices.ts';
 import type { Plan, PlanDeps, PlannedTable } from './plan.ts';
 import { qualified, register, type Target } from './target.ts';
 import { prepareTable } from './target-table.ts';
@@ -21,7 +23,7 @@ export const copyTable = async (
   target: Target,
   plan: Plan,
   table: PlannedTable,
-): Promise<{ rows: number; notices: string[] }> => {
+): Promise<{ rows: number; notices: Notice[] }> => {
   const { db, lake, config, engine, signal } = deps;
   const { columns, leftOut } = await columnsOf(deps, plan, table);
   const audit = recordPersonalRead({ db, clock: lake.clock }, { by: plan.reader.subject });
@@ -58,10 +60,8 @@ export const copyTable = async (
   await register(target, table.name, { ...table, rows });
 
   const notices = [
-    ...(leftOut.length > 0 ? [`${table.source}: personal columns left out: ${leftOut.join(', ')}`] : []),
-    ...kept.map(
-      (column) => `${table.name}.${column} is no longer published; it stays null for a view that uses it`,
-    ),
+    ...(leftOut.length > 0 ? [personalColumnsLeftOutNotice({ source: table.source, leftOut })] : []),
+    ...kept.map((column) => columnEmptiedNotice({ name: table.name, column })),
   ];
   return { rows, notices };
 };

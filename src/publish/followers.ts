@@ -1,5 +1,7 @@
 import { dependentModels } from '../lake/lake.ts';
 import type { Db } from '../platform/postgres/pool.ts';
+import { type Notice, noticeTexts } from '../shared/notice.ts';
+import { followersLoseRowsNotice } from './notices.ts';
 import { listPublications } from './publications.ts';
 
 /** The SQL models and publications that are built from a table, directly or through models and views. */
@@ -16,8 +18,10 @@ export const followersOf = async (db: Db, table: string): Promise<Followers> => 
   return { models, publications: publications.map(({ name }) => name) };
 };
 
-/** Returns message lines that list the SQL models and publications affected by removing a table's rows. */
-export const followerLines = ({ models, publications }: Followers): string[] =>
+/** Returns notices that list the SQL models and publications affected by removing a table's rows. */
+export const followerNotices = ({ models, publications }: Followers): Notice[] =>
   Object.entries({ 'SQL models': models, Publications: publications })
     .filter(([, names]) => names.length > 0)
-    .map(([kind, names]) => `${kind} that lose the removed rows at their next refresh: ${names.join(', ')}`);
+    .map(([kind, names]) => followersLoseRowsNotice({ kind, names }));
+
+export const followerLines = (followers: Followers): string[] => noticeTexts(followerNotices(followers));

@@ -12,5 +12,5 @@ export {
   type PublishedTables,
   publicationsOf,
 } from './erasure.ts';
-export { type Followers, followerLines, followersOf } from './followers.ts';
+export { type Followers, followerLines, followerNotices, followersOf } from './followers.ts';
 export { listPublications, replayPublications } from './publications.ts';

@@ -4,9 +4,11 @@ import { type LeasedRun, runUnderLease } from '../platform/jobs/runs.ts';
 import { requireCurrentDatabase } from '../platform/journal/state.ts';
 import { assertFence } from '../platform/ledger/leases.ts';
 import { transaction } from '../platform/postgres/pool.ts';
+import { type Notice, type NoticeText, noticeTexts } from '../shared/notice.ts';
 import { type CopyDeps, copyTable } from './copy-table.ts';
 import { clearErasures, erasuresInLake } from './erasure.ts';
 import { publishRun } from './jobs.ts';
+import { tableEmptiedNotice, tableWithheldNotice } from './notices.ts';
 import { type Plan, type PlannedTable, planPublication } from './plan.ts';
 import {
   completeRemoval,
@@ -33,7 +35,7 @@ export type Refreshed = {
   readonly name: string;
   readonly address: string;
   readonly tables: readonly TableOutcome[];
-  readonly notices: readonly string[];
+  readonly notices: readonly NoticeText[];
 };
 
 const refreshTable = async (
@@ -41,12 +43,16 @@ const refreshTable = async (
   target: Target,
   plan: Plan,
   table: PlannedTable,
-): Promise<Pick<TableOutcome, 'outcome' | 'rows'> & { notices: string[] }> => {
+): Promise<Pick<TableOutcome, 'outcome' | 'rows'> & { notices: Notice[] }> => {
   const own = target.own.get(table.name);
 
   if (table.withheld !== null) {
     if (own) await emptyTable(target, table.name);
-    return { outcome: 'withheld', rows: 0, notices: [`${table.source} is withheld: ${table.withheld}`] };
+    return {
+      outcome: 'withheld',
+      rows: 0,
+      notices: [tableWithheldNotice({ source: table.source, withheld: table.withheld })],
+    };
   }
   if (own?.version === table.version) return { outcome: 'unchanged', rows: own.rows, notices: [] };
 
@@ -80,7 +86,7 @@ const applyPlan = async (deps: RefreshDeps, target: Target, plan: Plan, run: Lea
 
   const tables: TableOutcome[] = [];
   const copies: TableCopy[] = [];
-  const notices: string[] = [];
+  const notices: Notice[] = [];
   for (const table of plan.tables) {
     const { source, access, version, reads, withheld } = table;
     const { outcome, rows, notices: own } = await refreshTable(deps, target, plan, table);
@@ -91,11 +97,10 @@ const applyPlan = async (deps: RefreshDeps, target: Target, plan: Plan, run: Lea
     run.progress({ done: tables.length, total: names.length, unit: 'tables' });
   }
 
-  for (const kept of await removeObsolete(target, plan))
-    notices.push(`${name}.${kept} is no longer published; it stays empty for a view that uses it`);
+  for (const kept of await removeObsolete(target, plan)) notices.push(tableEmptiedNotice({ name, kept }));
 
   run.signal.throwIfAborted();
-  return { address: target.address, tables, copies, notices };
+  return { address: target.address, tables, copies, notices: noticeTexts(notices) };
 };
 
 /** After a failed refresh, empties the tables whose access rules have changed, since they may show too much. */

@@ -5,6 +5,7 @@ import { Problem } from '../platform/http/problem.ts';
 import { readTextFile } from '../platform/io/text-file.ts';
 import { type Db, transaction } from '../platform/postgres/pool.ts';
 import { publicUrl } from '../platform/public-url.ts';
+import { noticeTexts } from '../shared/notice.ts';
 import { applyDashboard, exportDashboard, leftoverNotices, parseDashboardFile } from './dashboard-file.ts';
 import { type Change, deleteSaved, listSaved } from './store.ts';
 
@@ -65,7 +66,7 @@ const apply = async (
     await tx.query('SAVEPOINT dry_run');
     const outcomes = await applyDashboard(tx, change, file);
     if (dryRun) await tx.query('ROLLBACK TO dry_run');
-    return { applied: outcomes, notices: leftovers };
+    return { applied: outcomes, notices: noticeTexts(leftovers) };
   });
 
   const url = `${publicUrl(context.config())}/portal/paineis/${file.id}`;

@@ -6,6 +6,7 @@ import { readBySchema } from '../platform/http/violations.ts';
 import type { Db, Tx } from '../platform/postgres/pool.ts';
 import { withinYamlDepth } from '../platform/yaml-nesting.ts';
 import { messageOf } from '../shared/errors.ts';
+import { defineNotice, type Notice } from '../shared/notice.ts';
 import { keepingFilterTypes, openDashboard, putDashboard } from './dashboards.ts';
 import {
   dashboardDefinitionSchema,
@@ -128,17 +129,27 @@ export const applyDashboard = (tx: Tx, change: Change, file: DashboardFile): Pro
     () => storeFile(tx, change, file),
   );
 
+const dashboardStaysNotice = defineNotice({
+  code: 'queries.dashboard_stays',
+  harmlessBecause: "Nothing is deleted, and the file's own dashboard is applied whole.",
+  message: ({ id }: { id: string }) =>
+    `the dashboard ${id} has the same name, and stays; if this file replaces it, run \`lastro dashboard delete ${id}\``,
+});
+
+const queryStaysNotice = defineNotice({
+  code: 'queries.query_stays',
+  harmlessBecause: 'Nothing is deleted, and the dashboard follows its file.',
+  message: ({ id }: { id: string }) => `the query ${id} is no longer on this dashboard, and stays saved`,
+});
+
 /** Says what applying a file leaves behind, since it deletes nothing. Call it before `applyDashboard`. */
-export const leftoverNotices = async (db: Db, user: User, file: DashboardFile): Promise<string[]> => {
+export const leftoverNotices = async (db: Db, user: User, file: DashboardFile): Promise<Notice[]> => {
   const dashboards = await listSaved(db, user, 'dashboard');
   const stored = dashboards.find(({ id }) => id === file.id);
   if (!stored) {
     return dashboards
       .filter(({ definition }) => definition.name === file.name)
-      .map(
-        ({ id }) =>
-          `the dashboard ${id} has the same name, and stays; if this file replaces it, run \`lastro dashboard delete ${id}\``,
-      );
+      .map(({ id }) => dashboardStaysNotice({ id }));
   }
 
   const others = dashboards.filter((each) => each !== stored).flatMap(({ definition }) => definition.panels);
@@ -147,7 +158,5 @@ export const leftoverNotices = async (db: Db, user: User, file: DashboardFile): 
     ...file.queries.map(({ id }) => id),
   ]);
   const shown = new Set(stored.definition.panels.map(({ query }) => query));
-  return [...shown]
-    .filter((id) => !used.has(id))
-    .map((id) => `the query ${id} is no longer on this dashboard, and stays saved`);
+  return [...shown].filter((id) => !used.has(id)).map((id) => queryStaysNotice({ id }));
 };

@@ -1,5 +1,5 @@
 import type { z } from 'zod';
-import { distinctNotices } from '../lake/lake.ts';
+import { distinctNotices } from '../shared/notice.ts';
 import { hiddenDefaultNotices, type QueryNotice } from '../shared/wording/query-notices.ts';
 import { fileName, type Report, verificationPath } from './report.ts';
 import type { reportSchema } from './view-schema.ts';

@@ -17,6 +17,7 @@ import { inTimeZone } from '../platform/duckdb/session.ts';
 import { ExpectedError } from '../platform/errors.ts';
 import { type Followers, followersOf } from '../publish/publish.ts';
 import { maskText } from '../shared/mask.ts';
+import type { NoticeText } from '../shared/notice.ts';
 import { runDeletion } from './deletion-run.ts';
 import { requireDeletable } from './writers.ts';
 
@@ -39,7 +40,7 @@ export type Deleted = Followers & {
   readonly rowsBefore: number;
   /** How many of `rows` are within a `retain` period, which does not stop their deletion. */
   readonly retained: number;
-  readonly notices: readonly string[];
+  readonly notices: readonly NoticeText[];
   /** In a dry run: a few of the rows. */
   readonly preview?: readonly TextRow[];
 };

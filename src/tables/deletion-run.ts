@@ -16,6 +16,7 @@ import {
 import { type LeasedRun, runUnderLease } from '../platform/jobs/runs.ts';
 import { journalTableChange } from '../platform/journal/table-changes.ts';
 import type { Tx } from '../platform/postgres/pool.ts';
+import { type NoticeText, noticeTexts } from '../shared/notice.ts';
 import { plainCount } from '../shared/wording/counted.ts';
 import { overrulingRuns } from './undelete.ts';
 
@@ -41,7 +42,7 @@ export type DeletionResult = {
   readonly runId: string;
   readonly rows: number;
   readonly quarantined: number;
-  readonly notices: readonly string[];
+  readonly notices: readonly NoticeText[];
 };
 
 const afterRestore: Record<Deletion['source'], string> = {
@@ -86,8 +87,8 @@ const stageAndCommit = async (
   });
   run.note(text);
 
-  const notices: string[] = [];
-  for (const name of changed) notices.push(...(await heldCopyNotices(deps, name)));
+  const notices: NoticeText[] = [];
+  for (const name of changed) notices.push(...noticeTexts(await heldCopyNotices(deps, name)));
   return { runId, ...counts, notices };
 };
 

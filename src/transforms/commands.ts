@@ -20,6 +20,7 @@ import { isInPass } from '../platform/jobs/in-pass.ts';
 import { outcomeOf } from '../platform/jobs/outcomes/outcome.ts';
 import { runOrigin } from '../platform/jobs/runs.ts';
 import { messageOf } from '../shared/errors.ts';
+import { defineNotice, type Notice, noticeTexts, type OnNotice } from '../shared/notice.ts';
 import { behindCauses } from './behind.ts';
 import { loadDefinitions } from './graph.ts';
 import { planTransforms, type TablePlan } from './plan.ts';
@@ -61,6 +62,18 @@ const requireTables = ({ folder }: TransformDeps, tables: readonly unknown[]): v
   if (folder === undefined && tables.length === 0) throw new ExpectedError(noFiles);
 };
 
+const feedbackWaitingNotice = defineNotice({
+  code: 'transforms.feedback_waiting',
+  harmlessBecause: 'The messages stay in the outbox until a later delivery succeeds.',
+  message: ({ unsent }: { unsent: string }) => `feedback messages are waiting for Kafka: ${unsent}`,
+});
+
+const lineageNotSentNotice = defineNotice({
+  code: 'transforms.lineage_not_sent',
+  harmlessBecause: 'Lineage only describes a run, whose tables are committed.',
+  message: ({ lost }: { lost: string }) => lost,
+});
+
 /** Refreshes tables, and then sends their feedback to Kafka and the gold tables' lineage. Neither fails the command. */
 const runAndAnnounce = async (
   context: CliContext,
@@ -80,13 +93,14 @@ const runAndAnnounce = async (
       domains.flatMap((each) => each ?? []),
     );
     const unsent = await deliver?.(context.signal).then(({ error }) => error, messageOf);
-    if (unsent) deps.notice?.(`feedback messages are waiting for Kafka: ${unsent}`);
+    if (unsent) deps.notice?.(feedbackWaitingNotice({ unsent }));
   }
 
   const runs = tables.flatMap((table) =>
     table.pipeline && table.runId ? { pipeline: table.pipeline, windows: [], gold: goldOutcome(table) } : [],
   );
-  for (const lost of runs.length > 0 ? await sendLineage(deps, config, runs) : []) deps.notice?.(lost);
+  for (const lost of runs.length > 0 ? await sendLineage(deps, config, runs) : [])
+    deps.notice?.(lineageNotSentNotice({ lost }));
   return tables;
 };
 
@@ -147,10 +161,10 @@ const runNamed = async (
     await recordDefinitions({ ...deps, config: context.config(), env: context.env, standpoint: 'command' });
   }
 
-  const notices: string[] = [];
-  const notice = (message: string): void => {
-    notices.push(message);
-    deps.notice?.(message);
+  const notices: Notice[] = [];
+  const notice: OnNotice = (each) => {
+    notices.push(each);
+    deps.notice?.(each);
   };
 
   const tables = await runAndAnnounce(
@@ -176,7 +190,7 @@ const runNamed = async (
     error: failed?.error,
     incomplete: results.flatMap(({ incomplete = [] }) => incomplete),
     critical: results.flatMap(({ critical = [] }) => critical),
-    forPass: notices.length > 0 ? { notices } : {},
+    forPass: notices.length > 0 ? { notices: noticeTexts(notices) } : {},
   };
   const summary = tables.filter(hasNews).flatMap((table) => outcomeText(table).split('\n'));
   return {

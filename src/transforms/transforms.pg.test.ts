@@ -136,7 +136,9 @@ it('raises one alert for each key, and shows text only if the alert asks for it 
   expect(await runTransforms({ ...folder.deps, notice }, { names: [], signal })).toMatchObject([
     { alerts: [{ key: 'n = 1', rows: 2, values: 'n = 1; n = 1' }] },
   ]);
-  expect(notice).toHaveBeenCalledWith(expect.stringContaining('add `-- label: uf`'));
+  expect(notice).toHaveBeenCalledWith(
+    expect.objectContaining({ message: expect.stringContaining('add `-- label: uf`') }),
+  );
 
   await folder.write(file('-- label: UF, mae, doc\n-- show: reais'));
   expect(await folder.run()).toMatchObject([{ alerts: [{ key: 'uf = RJ' }, { key: 'uf = SP' }] }]);

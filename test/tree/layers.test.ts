@@ -31,7 +31,16 @@ const mandates = [
 ];
 
 const pipelines = [
-  ...['errors.ts', 'fault-injection.ts', 'definition', 'database', 'cdc', 'define.ts', 'sources'],
+  ...[
+    'errors.ts',
+    'notices.ts',
+    'fault-injection.ts',
+    'definition',
+    'database',
+    'cdc',
+    'define.ts',
+    'sources',
+  ],
   ...['extract', 'sample', 'types.ts', 'table-files.ts', 'session.ts', 'runs.ts', 'registry.ts'],
   ...['streams', 'sql-lineage', 'schema', 'capture', 'quality', 'transform', 'compare'],
   ...[

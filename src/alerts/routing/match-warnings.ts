@@ -1,10 +1,18 @@
 import type { Db } from '../../platform/postgres/pool.ts';
 import { editDistance } from '../../shared/edit-distance.ts';
+import { type Notice, type NoticeText, noticeTexts, prefixNotice } from '../../shared/notice.ts';
 import { alertTypes, severities } from '../contract.ts';
 import type { Rule } from '../rules/rule-file.ts';
 import { fillAll } from '../rules/template.ts';
 import { externalAlertNames } from '../store.ts';
 import { isMatched, type Match } from './matching.ts';
+import {
+  allUnroutedNotice,
+  someUnroutedNotice,
+  unknownLabelNotice,
+  unknownTableNotice,
+  unknownValueNotice,
+} from './notices.ts';
 import type { Routes } from './routes-file.ts';
 
 /** Returns the known word that `given` most likely misspells or abbreviates, if any. */
@@ -27,20 +35,20 @@ const queryLabels =
  * Warns about a matcher's misspelt labels and its unknown names, types or severities. `names` are the known alerts.
  * With `tables`, it also warns about any other table.
  */
-const matchWarnings = (names: readonly string[], match: Match, tables?: readonly string[]): string[] => {
+const matchWarnings = (names: readonly string[], match: Match, tables?: readonly string[]): Notice[] => {
   const knownValues = new Map<string, readonly string[]>([
     ['name', names],
     ['type', alertTypes],
     ['severity', severities],
   ]);
 
-  return Object.entries(match).flatMap(([label, values]) => {
+  return Object.entries(match).flatMap(([label, values]): Notice[] => {
     const known = knownValues.get(label);
     if (label === 'table' && tables) {
       const missing = [values].flat().filter((value) => value !== '' && !tables.includes(value));
       return missing.map((value) => {
         const meant = nearest(value, tables);
-        return `table=${value} matches no table${meant ? `; did you mean ${meant}?` : ''}`;
+        return unknownTableNotice({ value, meant });
       });
     }
     if (queryLabels.includes(label)) {
@@ -49,13 +57,13 @@ const matchWarnings = (names: readonly string[], match: Match, tables?: readonly
     if (!known) {
       // Prometheus users may write `alertname` for the label that Lastro calls `name`.
       const meant = label === 'alertname' ? 'name' : nearest(label, [...knownValues.keys(), ...queryLabels]);
-      return meant ? [`${label} is not a known label; did you mean ${meant}?`] : [];
+      return meant ? [unknownLabelNotice({ label, meant })] : [];
     }
 
     const unknown = [values].flat().filter((value) => !known.includes(value));
     return unknown.map((value) => {
       const meant = nearest(value, known);
-      return `${label}=${value} matches no known rule${meant ? `; did you mean ${meant}?` : ''}`;
+      return unknownValueNotice({ label, value, meant });
     });
   });
 };
@@ -68,14 +76,14 @@ export const silenceWarnings = async (
   db: Db,
   rules: readonly Pick<Rule, 'name'>[],
   match: Match,
-): Promise<string[]> =>
-  matchWarnings([...rules.map(({ name }) => name), ...(await externalAlertNames(db))], match);
+): Promise<NoticeText[]> =>
+  noticeTexts(matchWarnings([...rules.map(({ name }) => name), ...(await externalAlertNames(db))], match));
 
 /**
  * Warns about critical rules that match no route. Only the labels written in a rule are checked; at run time, a route
  * may still match a label that comes from the rule's query.
  */
-const unroutedWarnings = (rules: readonly Rule[], { routes }: Routes): string[] => {
+const unroutedWarnings = (rules: readonly Rule[], { routes }: Routes): Notice[] => {
   const critical = rules
     .map(({ name, labels }) => ({ name, labels: fillAll(labels, { labels: {}, value: 0 }) }))
     .filter(({ labels }) => labels['severity'] === 'critical');
@@ -86,10 +94,10 @@ const unroutedWarnings = (rules: readonly Rule[], { routes }: Routes): string[] 
   for (const label of ['name', 'type', 'severity']) otherLabels.delete(label);
   const unless =
     otherLabels.size > 0 ? `, unless a route matches their ${[...otherLabels].join(' or ')}` : '';
-  if (unrouted.length === critical.length) return [`critical alerts reach no receiver${unless}`];
+  if (unrouted.length === critical.length) return [allUnroutedNotice({ unless })];
 
-  const names = new Set(unrouted.map(({ name }) => name));
-  return [`these critical alerts reach no receiver${unless}: ${[...names].join(', ')}`];
+  const names = [...new Set(unrouted.map(({ name }) => name))];
+  return [someUnroutedNotice({ unless, names })];
 };
 
 /** Returns warnings about the matchers of a routes file that no alert can match. `tables` are all tables, if they are known. */
@@ -97,11 +105,11 @@ export const matcherWarnings = (
   rules: readonly Rule[],
   routes: Routes,
   tables?: readonly string[],
-): string[] => {
-  const warningsAt = (place: string, match: Match): string[] => {
+): Notice[] => {
+  const warningsAt = (place: string, match: Match): Notice[] => {
     // If Lastro has no rules, all alerts come from an Alertmanager. Their names are unknown here, so accept any name.
     const names = rules.length > 0 ? rules.map(({ name }) => name) : [match['name'] ?? []].flat();
-    return matchWarnings(names, match, tables).map((warning) => `${place}: ${warning}`);
+    return matchWarnings(names, match, tables).map((warning) => prefixNotice(`${place}: `, warning));
   };
 
   return [
@@ -117,10 +125,11 @@ export const routeWarnings = (
   rules: readonly Rule[],
   routes: Routes,
   optional: readonly string[] = [],
-): string[] => [
-  ...matcherWarnings(rules, routes),
-  ...unroutedWarnings(
-    rules.filter(({ name }) => !optional.includes(name)),
-    routes,
-  ),
-];
+): NoticeText[] =>
+  noticeTexts([
+    ...matcherWarnings(rules, routes),
+    ...unroutedWarnings(
+      rules.filter(({ name }) => !optional.includes(name)),
+      routes,
+    ),
+  ]);

@@ -1,3 +1,4 @@
+import { noticeTexts } from '../../shared/notice.ts';
 import type { InspectedTable } from '../dynamodb/inspect.ts';
 import { eligibilityOf, isKnownStatus, unfitCause } from '../eligibility.ts';
 import { canonicalItem, type Item, joinedMark, textOf } from '../items/item.ts';
@@ -186,7 +187,7 @@ export const assessMapping = (
   const notes = [
     ...(isStandard ? ['the table uses the standard attribute names; archive it without a mapping'] : []),
     ...mappingNotes(items, mapping, emptyKinds),
-    ...amounts.notes(),
+    ...noticeTexts(amounts.notices()),
     ...(!attributes.versao && !isStandard
       ? ['if an attribute is incremented on every write, map it as versao']
       : []),

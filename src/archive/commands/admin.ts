@@ -37,6 +37,7 @@ import { compactArchive } from '../writing/compact.ts';
 import type { OrderStore } from '../writing/dependencies.ts';
 import { checkAgedArea, checkArea } from './area-check.ts';
 import { notArchivedText, restoreDesk, showDeskOrder } from './desk.ts';
+import { periodSparesDeskOrdersNotice } from './notices.ts';
 
 type Json = { json?: boolean };
 
@@ -390,7 +391,7 @@ export const areaCommand = (
         `${id.padEnd(14)} age ${olderThan ?? 'default'}, retention ${retentionMonths === null ? 'none' : plainCount(retentionMonths, 'month')}${hold ? `, LEGAL HOLD since ${hold.since.toISOString().slice(0, 10)}: ${hold.reason}` : ''}`,
     );
     await writeOutput(context, options.json, areas, lines.join('\n') || 'No area-specific rules.');
-    if (warning) await write(context.stderr, `warning: ${warning}\n`);
+    if (warning) await write(context.stderr, `warning: ${warning.message}\n`);
     if (
       change.retentionMonths &&
       areaId !== undefined &&
@@ -398,7 +399,7 @@ export const areaCommand = (
     )
       await write(
         context.stderr,
-        `note: this period applies to archived DynamoDB orders. Desk orders are kept at least as long, but none for less than before; for that, run \`lastro retention ${areaId} --period ${change.retentionMonths}mo\`\n`,
+        `note: ${periodSparesDeskOrdersNotice({ areaId, retentionMonths: change.retentionMonths }).message}\n`,
       );
   });
 

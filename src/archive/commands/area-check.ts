@@ -1,6 +1,7 @@
 import type { Lake } from '../../lake/lake.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
+import { defineNotice, type Notice } from '../../shared/notice.ts';
 import { readDocument } from '../../shared/written/document.ts';
 import { findChangedOrder } from '../erasure/changed-orders.ts';
 
@@ -17,10 +18,15 @@ const knownAreas = async (db: Db): Promise<string[]> => {
   return rows.map(({ id }) => id);
 };
 
-const unknownAreaText = (id: string, areas: readonly string[], consequence: string): string => {
-  const listed = [...areas.slice(0, maxListed), ...(areas.length > maxListed ? ['…'] : [])];
-  return `neither the desk nor the archive has an order of area ${id}, so ${consequence}. Known areas: ${listed.join(', ') || 'none'}`;
-};
+const unknownAreaNotice = defineNotice({
+  code: 'archive.unknown_area',
+  harmlessBecause:
+    "The rule is stored as the user gave it, since an area may be protected before its first order, and no other area's rule changes.",
+  message: ({ id, areas, consequence }: { id: string; areas: readonly string[]; consequence: string }) => {
+    const listed = [...areas.slice(0, maxListed), ...(areas.length > maxListed ? ['…'] : [])];
+    return `neither the desk nor the archive has an order of area ${id}, so ${consequence}. Known areas: ${listed.join(', ') || 'none'}`;
+  },
+});
 
 const areaOfOrder = async (deps: Deps, orderId: string): Promise<string | undefined> => {
   const { rows } = await deps.db.query<{ area_id: string }>(
@@ -47,7 +53,7 @@ export const checkArea = async (
   deps: Deps,
   id: string,
   commandFor: (areaId: string) => string,
-): Promise<string | undefined> => {
+): Promise<Notice | undefined> => {
   const areas = await knownAreas(deps.db);
   if (areas.includes(id)) return undefined;
 
@@ -61,11 +67,13 @@ export const checkArea = async (
       `nothing was changed: that is a CPF or CNPJ, and a retention period covers a whole area. The report \`client-orders\` shows the areas of a customer's orders; for each, run \`${commandFor('AREA')}\``,
     );
 
-  return unknownAreaText(id, areas, 'this retention period protects no order yet');
+  return unknownAreaNotice({ id, areas, consequence: 'this retention period protects no order yet' });
 };
 
 /** Returns a warning if an age for archiving is about to be set on an id that is no known area. */
-export const checkAgedArea = async (db: Db, id: string): Promise<string | undefined> => {
+export const checkAgedArea = async (db: Db, id: string): Promise<Notice | undefined> => {
   const areas = await knownAreas(db);
-  return areas.includes(id) ? undefined : unknownAreaText(id, areas, 'this age applies to no order yet');
+  return areas.includes(id)
+    ? undefined
+    : unknownAreaNotice({ id, areas, consequence: 'this age applies to no order yet' });
 };

@@ -15,6 +15,7 @@ import { archivedOrdersTable } from '../table/schema.ts';
 import type { OrderStore } from '../writing/dependencies.ts';
 import { operator } from './admin.ts';
 import { liveOrders } from './live-orders.ts';
+import { lifecycleRuleLeftOutNotice, smallFilesNotice } from './notices.ts';
 
 type EraseOptions = {
   client?: string;
@@ -151,13 +152,11 @@ export const lifecycleCommand = (context: CliContext, options: LifecycleOptions)
       });
       const planned = await bucket.plannedRules(rules);
       for (const { rule, overlaps } of planned.skipped)
-        context.stderr.write(
-          `warning: rule ${rule} is left out, because it would shorten the retention of ${overlaps}\n`,
-        );
+        context.stderr.write(`warning: ${lifecycleRuleLeftOutNotice({ rule, overlaps }).message}\n`);
       const { table } = await archiveStatus({ db: archive.pool, lake: archive.lake }, archive.request.table);
       if (table && table.smallFiles > 0) {
         context.stderr.write(
-          `warning: ${table.smallFiles} of ${plainCount(table.files, 'data file is', 'data files are')} below 128 KB: S3 does not move them to a colder class, and bills each as 128 KB there; run \`lastro archive compact\` first\n`,
+          `warning: ${smallFilesNotice({ smallFiles: table.smallFiles, files: table.files }).message}\n`,
         );
       }
       if (!options.dryRun && planned.changed) await bucket.applyRules(rules);

@@ -4,6 +4,7 @@ import { type CommandResult, concludeRun } from '../../platform/jobs/conclude-ru
 import { markIncomplete } from '../../platform/jobs/outcomes/outcome.ts';
 import { hasPart } from '../../platform/jobs/roles.ts';
 import { runOrigin } from '../../platform/jobs/runs.ts';
+import { noticeTexts, prefixNotice } from '../../shared/notice.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { type OpenedArchive, skippedOrdersTable, withArchive } from '../dependencies.ts';
 import { parseAge } from '../eligibility.ts';
@@ -28,7 +29,7 @@ const requestOf = async (
   const skipped = await skippedOrdersTable(context, archive);
   const { config, mapping } = archive;
   for (const warning of mapping ? mappingWarnings(mapping) : []) {
-    archive.notice(`warning: ${config.LASTRO_ORDERS_MAPPING}: ${warning}`);
+    archive.notice(prefixNotice(`warning: ${config.LASTRO_ORDERS_MAPPING}: `, warning));
   }
 
   return {
@@ -116,7 +117,7 @@ const runArchive = async (
     subject: table,
     runId,
     fields: { runId, ...counts },
-    forPass: notices.length > 0 ? { notices } : {},
+    forPass: notices.length > 0 ? { notices: noticeTexts(notices) } : {},
   };
   const text = request.withoutTable
     ? `${runId}: ${deskText(counts)}`

@@ -25,7 +25,7 @@ it('backs off and lowers its rate while DynamoDB leaves keys unprocessed, and st
       random: () => 1,
       now: () => pauses.reduce((sum, ms) => sum + ms, 0),
       sleep: async (ms) => void pauses.push(ms),
-      notice: (line) => notices.push(line),
+      notice: ({ message }) => notices.push(message),
     },
   );
   const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;

@@ -1,4 +1,5 @@
 // @module-tag slow
+
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -8,6 +9,7 @@ import { memoryOrders } from '../../../test/archive/memory-orders.ts';
 import { portSuite } from '../../../test/archive/port.ts';
 import { order } from '../../../test/archive/test-archive.ts';
 import { withRetries } from '../../../test/archive/with-retries.ts';
+import type { Notice } from '../../shared/notice.ts';
 import { openDynamoDb } from './client.ts';
 import { type OrdersTable, OrdersTableError, ThrottledError, unchangedCondition } from './orders-table.ts';
 
@@ -125,7 +127,7 @@ describe('pacing', () => {
       sleep: async (ms: number) => void waits.push(ms),
       random: () => 1,
       now: () => 0,
-      notice: (text: string) => void notices.push(text),
+      notice: ({ message }: Notice) => void notices.push(message),
     };
     const table = failing([new ThrottledError('slow'), new OrdersTableError('gone', undefined, true)]);
     await withRetries(table, { readUnits: 100, writeUnits: 1 }, deps).get(['o1']);

@@ -1,5 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { backoff, retry } from '../../platform/retry.ts';
+import { defineNotice, type OnNotice } from '../../shared/notice.ts';
 import { OrdersTableError, ThrottledError } from './orders-table.ts';
 
 export type Pace = {
@@ -17,7 +18,7 @@ export type RetryDeps = {
   readonly signal?: AbortSignal;
   /** Maximum attempts per request. The default of 8 takes about half a minute. */
   readonly tries?: number;
-  readonly notice?: (message: string) => void;
+  readonly notice?: OnNotice;
 };
 
 /**
@@ -61,6 +62,13 @@ export const unpaced: Pacing = { read: (request) => request(1), write: (request)
 const isTransient = (error: unknown): boolean =>
   error instanceof ThrottledError || (error instanceof OrdersTableError && error.transient);
 
+const throttledNotice = defineNotice({
+  code: 'archive.throttled',
+  harmlessBecause: 'The same requests are sent again, only more slowly.',
+  message: ({ reason, rate }: { reason: string; rate: number }) =>
+    `${reason}; continuing at ${rate.toFixed(0)} capacity units per second`,
+});
+
 /**
  * Sends requests within the rate limits in `pace`, and retries throttled and transient failures. A failed write may
  * have taken effect, so its caller must distinguish that from another writer's change.
@@ -76,7 +84,7 @@ export const openPacing = (pace: Pace, deps: RetryDeps = {}): Pacing => {
     let partialsInARow = 0;
     const slowDown = (reason: string): void => {
       const rate = meter.slower();
-      deps.notice?.(`${reason}; continuing at ${rate.toFixed(0)} capacity units per second`);
+      deps.notice?.(throttledNotice({ reason, rate }));
     };
 
     return (request) =>

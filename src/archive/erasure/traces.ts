@@ -1,4 +1,5 @@
 import { type Journal, subjectHasher, subjectHashes } from '../../platform/journal/journal.ts';
+import { defineNotice, type OnNotice } from '../../shared/notice.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { readDocument } from '../../shared/written/document.ts';
 import type { Item } from '../items/item.ts';
@@ -28,11 +29,26 @@ const maxNamed = 20;
 const listOf = (ids: readonly string[]): string =>
   `${ids.slice(0, maxNamed).join(', ')}${ids.length > maxNamed ? ', …' : ''}`;
 
+const erasedOrdersRefusedNotice = defineNotice({
+  code: 'archive.erased_orders_refused',
+  harmlessBecause: 'The erased orders were kept out of the archive, which is what the erasure requires.',
+  message: ({ reference, ids }: { reference: string; ids: readonly string[] }) =>
+    `not archived again, because request ${reference} erased them; the order service must delete them from DynamoDB: ${listOf(ids)}`,
+});
+
+const erasedOrdersReturnedNotice = defineNotice({
+  code: 'archive.erased_orders_returned',
+  harmlessBecause:
+    'The orders are new or changed since the erasure, so they are archived as the order service wrote them, and another erasure finds them.',
+  message: ({ ids, reference }: { ids: readonly string[]; reference: string }) =>
+    `warning: ${plainCount(ids.length, 'due order')} may bring back what request ${reference} erased: ${listOf(ids)}. Once they are archived, repeat \`lastro erase CPF --reference ${reference}\`, or that request's \`lastro archive erase\``,
+});
+
 /**
  * Recognises the due orders that would bring erased data back. One that an erasure removed or changed is refused. Any
  * other earlier order of an erased person gets only a warning, since the erasure may have had to keep it.
  */
-export const openReturns = async (journal: Journal, notice: (message: string) => void) => {
+export const openReturns = async (journal: Journal, notice: OnNotice) => {
   const { rows } = await journal.db.query<{ trace: string; reference: string; at: Date }>(
     'SELECT unnest(traces) AS trace, reference, begun_at AS at FROM archive_erasures ORDER BY begun_at',
   );
@@ -94,14 +110,8 @@ export const openReturns = async (journal: Journal, notice: (message: string) =>
 
   /** Reports the orders that were refused or added since the last call. */
   const warn = (): void => {
-    for (const [reference, ids] of refused)
-      notice(
-        `not archived again, because request ${reference} erased them; the order service must delete them from DynamoDB: ${listOf(ids)}`,
-      );
-    for (const [reference, ids] of returned)
-      notice(
-        `warning: ${plainCount(ids.length, 'due order')} may bring back what request ${reference} erased: ${listOf(ids)}. Once they are archived, repeat \`lastro erase CPF --reference ${reference}\`, or that request's \`lastro archive erase\``,
-      );
+    for (const [reference, ids] of refused) notice(erasedOrdersRefusedNotice({ reference, ids }));
+    for (const [reference, ids] of returned) notice(erasedOrdersReturnedNotice({ ids, reference }));
     refused.clear();
     returned.clear();
   };

@@ -1,5 +1,7 @@
+import type { Notice } from '../../shared/notice.ts';
 import { readCents } from '../../shared/written/number.ts';
 import { type AttributeValue, type Item, textOf } from '../items/item.ts';
+import { centsUnreadableNotice, reaisUnreadableNotice } from './notices.ts';
 
 /** The amounts that reports can show. */
 const wholeCents = /^\d{1,18}$/;
@@ -29,17 +31,9 @@ export const openAmountFaults = () => {
       if (!isBlank(order.valor_centavos)) inCents++;
       else if (!isBlank(order.valor_reais)) inReais++;
     },
-    notes: (): string[] => [
-      ...(inCents > 0
-        ? [
-            `valor_centavos is not a whole number of cents in ${inCents} orders, so reports leave their amount blank. If the attribute holds reais, the other amounts are 100 times too small: map it as valor_reais instead`,
-          ]
-        : []),
-      ...(inReais > 0
-        ? [
-            `valor_reais is negative, has a fraction of a cent or is not a number in ${inReais} orders, so reports leave their amount blank`,
-          ]
-        : []),
+    notices: (): Notice[] => [
+      ...(inCents > 0 ? [centsUnreadableNotice({ inCents })] : []),
+      ...(inReais > 0 ? [reaisUnreadableNotice({ inReais })] : []),
     ],
   };
 };

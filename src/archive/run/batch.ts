@@ -7,6 +7,7 @@ import { transaction } from '../../platform/postgres/pool.ts';
 import { publicJwks } from '../../platform/security/signing-keys.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { newId } from '../../shared/ids.ts';
+import type { Notice } from '../../shared/notice.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { recordedKey } from '../erasure/live-copies.ts';
 import type { IdKinds } from '../items/party-ids.ts';
@@ -38,6 +39,7 @@ import {
 } from '../writing/verify.ts';
 import type { Rebuilder } from '../writing/verify-pool.ts';
 import { removeVerified } from './delete.ts';
+import { deletionAwaitsReplicationNotice } from './notices.ts';
 
 /** What the steps of a run share. */
 export type RunContext = {
@@ -234,7 +236,7 @@ const removeBatch = async (context: RunContext, batch: Batch): Promise<void> => 
     fence: run.fence,
     knownNames,
     isLogCopied: deps.isLogCopied,
-    notice: (message: string) => deps.report?.notice?.(message),
+    notice: (notice: Notice) => deps.report?.notice?.(notice),
     failpoint: deps.failpoint,
   };
   for await (const orders of verifiedOrders({ lake, db: pool, jwks: publicJwks(keys) }, batch)) {
@@ -242,9 +244,7 @@ const removeBatch = async (context: RunContext, batch: Batch): Promise<void> => 
     const outcomes = await removeVerified(removal, orders);
     if (!outcomes) {
       const which = `${plainCount(batch.orders, 'archived order')} of ${batch.areaId}`;
-      deps.report?.notice?.(
-        `${which} stay in DynamoDB until a later run, because WAL replication is behind; check lastro backup`,
-      );
+      deps.report?.notice?.(deletionAwaitsReplicationNotice({ which }));
       return;
     }
     for (const name of ['removed', 'removedBytes', 'gone', 'changed', 'unprovable'] as const)

@@ -9,6 +9,7 @@ import { usesItemKeys } from '../mapping/mapping.ts';
 import { removeStage } from '../writing/staging.ts';
 import { archiveWindow, type RunContext, resumeBatch } from './batch.ts';
 import { type AlreadyArchived, type Chunk, openSink } from './classify.ts';
+import { ordersNotIndexedNotice } from './notices.ts';
 import type { Selection } from './selection.ts';
 
 /**
@@ -46,9 +47,7 @@ export const selectAndArchive = async (
     const keys = deps.mapping
       ? `${partitionKey.name} or ${sortKey.name} of its type`
       : 'area or creation date';
-    deps.report?.notice?.(
-      `about ${unindexed} orders are missing from the index because they have no ${keys}; use \`--scan\` to list them`,
-    );
+    deps.report?.notice?.(ordersNotIndexedNotice({ unindexed, keys }));
   }
 
   // A run limited to one area must not read or save the whole table's scan position.

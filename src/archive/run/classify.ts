@@ -170,8 +170,8 @@ export type Chunk = {
 export const openSink = async (context: RunContext, cutoff: (item: Item) => Date, folder: string) => {
   const { deps, counts, knownNames, run } = context;
   const { batchOrders, batchBytes, chunkOrders, chunkBytes } = deps.limits;
-  const warnings = openWarnings(run.table, deps.mapping, (message) => deps.report?.notice?.(message));
-  const returns = await openReturns(deps.journal, (message) => deps.report?.notice?.(message));
+  const warnings = openWarnings(run.table, deps.mapping, (notice) => deps.report?.notice?.(notice));
+  const returns = await openReturns(deps.journal, (notice) => deps.report?.notice?.(notice));
   const knownKinds = await tableKinds(deps, await loadTable(deps.lake, archivedOrdersTable), run.table);
   let windows = new Map<string, Window>();
   let again = new Map<string, number[]>();

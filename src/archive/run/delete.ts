@@ -2,6 +2,7 @@ import type { Pool } from 'pg';
 import { mapSettled } from '../../platform/concurrency.ts';
 import type { Fence } from '../../platform/ledger/leases.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
+import type { OnNotice } from '../../shared/notice.ts';
 import { sum } from '../../shared/sum.ts';
 import { type OrdersTable, OrdersTableError, unchangedCondition } from '../dynamodb/orders-table.ts';
 import { type Item, itemHash } from '../items/item.ts';
@@ -9,6 +10,7 @@ import { markRemoving } from '../journal/batches.ts';
 import { type Move, moveReceipts, type Outcome } from '../journal/receipts.ts';
 import { billedBytes } from '../mapping/item-keys.ts';
 import type { VerifiedOrder } from '../writing/verify.ts';
+import { orderPutBackNotice } from './notices.ts';
 import { removeItems } from './order-items.ts';
 
 export type RemoveDeps = {
@@ -22,7 +24,7 @@ export type RemoveDeps = {
   readonly knownNames: ReadonlySet<string>;
   readonly isLogCopied: () => Promise<boolean>;
   readonly failpoint?: (point: 'before-remove' | 'after-remove') => void | Promise<void>;
-  readonly notice?: (message: string) => void;
+  readonly notice?: OnNotice;
 };
 
 const callsAtOnce = 16;
@@ -79,7 +81,7 @@ const removeOne = async (
   // with a lost response may have.
   if (removal.outcome === 'absent') return before === 'removing' || removal.repeated ? 'removed' : 'gone';
   if (itemHash(removal.old) === hash) return 'removed';
-  notice?.(`order ${orderId} gained a new attribute between archiving and deletion; restoring it`);
+  notice?.(orderPutBackNotice({ orderId }));
   await putBack(table, removal.old);
   return 'changed';
 };

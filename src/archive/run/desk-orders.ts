@@ -8,6 +8,7 @@ import { deskSource, findBatch, openBatches } from '../journal/batches.ts';
 import { type ArchiveRun, type Counts, closeEmptyWindows } from '../journal/runs.ts';
 import type { ArchiveDeps, ArchiveRequest } from '../writing/dependencies.ts';
 import { mayRemove } from './batch.ts';
+import { deskOrdersSkippedNotice } from './notices.ts';
 
 /** The orders of a batch are locked together while their bodies are removed, so a batch is small. */
 const maxBatchOrders = 500;
@@ -25,8 +26,7 @@ export const archiveDeskOrders = async (
 ): Promise<void> => {
   const { pool, clock, report } = deps;
   const run = { ...held, source: deskSource };
-  if (await awaitsReconciliation(pool))
-    return report?.notice?.('desk orders were skipped, because the restored database is not reconciled yet');
+  if (await awaitsReconciliation(pool)) return report?.notice?.(deskOrdersSkippedNotice());
 
   const removeIfDue = async (batchId: string): Promise<void> => {
     request.signal?.throwIfAborted();

@@ -269,7 +269,7 @@ it.each([
   await run();
   await tables.put(name, { ...main, status: 'cancelada' }, ...related);
 
-  await run({ report: { notice: (message) => notices.push(message) } });
+  await run({ report: { notice: ({ message }) => notices.push(message) } });
 
   expect(notices.filter((message) => message.includes('order 1 was written again'))).toEqual(expected);
 });

@@ -1,3 +1,4 @@
+import type { OnNotice } from '../../shared/notice.ts';
 import { sum } from '../../shared/sum.ts';
 import { countDueDeskOrders } from '../desk/due.ts';
 import { deletionUnits, meterReads } from '../dynamodb/capacity.ts';
@@ -31,7 +32,7 @@ type PlanDeps = Pick<
   ArchiveDeps,
   'pool' | 'lake' | 'journal' | 'table' | 'mapping' | 'clock' | 'segments'
 > & {
-  readonly notice?: (message: string) => void;
+  readonly notice?: OnNotice;
 };
 
 type PlanOptions = {

@@ -1,4 +1,5 @@
 import { openProgressLine, type ProgressStream } from '../../platform/cli/progress-line.ts';
+import type { Notice } from '../../shared/notice.ts';
 import { monthText } from '../eligibility.ts';
 import type { Report } from '../writing/dependencies.ts';
 
@@ -26,7 +27,7 @@ export const openProgress = (stream: ProgressStream): Report & { end: () => void
       show();
     },
     deskArchived: (orders) => line.show(() => `${orders} desk orders archived`),
-    notice: line.notice,
+    notice: ({ message }: Notice): void => line.print(message),
     end: line.end,
   };
 };

@@ -1,4 +1,5 @@
 /** What a changed mapping did to the orders of earlier runs, and what it could not do. */
+import { defineNotice, type Notice } from '../../shared/notice.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import type { Attributes, AttributeValue, Item } from '../items/item.ts';
 import { deskKeyAttribute } from '../mapping/desk-key.ts';
@@ -73,6 +74,55 @@ const keptTexts = {
     `keep their columns: the mapping does not read them as closed orders with the same id. Correct the mapping or, if they are open or have other ids, return each to DynamoDB, as in \`lastro archive restore --order ${id}\`, and run again`,
 };
 
+const ordersRemappedNotice = defineNotice({
+  code: 'archive.orders_remapped',
+  harmlessBecause: 'It reports that the archive now follows the mapping.',
+  message: ({ remapped }: { remapped: number }) =>
+    `${remapped} orders that were archived earlier now have the columns of the current mapping`,
+});
+
+const ordersMovedNotice = defineNotice({
+  code: 'archive.orders_moved',
+  harmlessBecause: 'It reports that the archive now follows the mapping.',
+  message: ({ moved }: { moved: number }) =>
+    `${plainCount(moved, 'archived order')} moved to another area or month`,
+});
+
+const restoredOrdersRetiredNotice = defineNotice({
+  code: 'archive.restored_orders_retired',
+  harmlessBecause: 'Only the rows of orders that are back in DynamoDB were removed.',
+  message: ({ retired }: { retired: number }) =>
+    `removed the archived rows of ${plainCount(retired, 'restored order')} that the mapping reads as open or under another id`,
+});
+
+const mappedValuesLostNotice = defineNotice({
+  code: 'archive.mapped_values_lost',
+  harmlessBecause: "The columns follow the user's own mapping, and the archived items keep the values.",
+  message: ({ key, orders, example }: { key: string; orders: number; example: string }) =>
+    `warning: the current mapping finds no value for ${key} in ${plainCount(orders, 'archived order')} that had one, such as ${example}. If that is a mistake, correct the mapping: the next run brings the values back`,
+});
+
+const relatedItemsLeftNotice = defineNotice({
+  code: 'archive.related_items_left',
+  harmlessBecause: 'The related items stay in DynamoDB, untouched.',
+  message: ({ areaId, orderId }: { areaId: string; orderId: string }) =>
+    `warning: orders of area ${areaId} that were archived earlier, such as ${orderId}, have related items that are still in DynamoDB and not in the archive. Run \`lastro archive restore --area ${areaId} --keep-days 1\`: a run on a later day archives each order with its items`,
+});
+
+const ordersNotRemappedNotice = defineNotice({
+  code: 'archive.orders_not_remapped',
+  harmlessBecause: 'The orders keep the columns with which they were archived, and their items stay whole.',
+  message: ({ orders, why, example }: { orders: number; why: keyof typeof keptTexts; example: string }) =>
+    `${orders} archived orders ${keptTexts[why](example)}`,
+});
+
+const remapPostponedNotice = defineNotice({
+  code: 'archive.remap_postponed',
+  harmlessBecause: 'The months keep their earlier columns, and every later run tries them again.',
+  message: ({ postponed }: { postponed: number }) =>
+    `${postponed} months of an area keep an earlier mapping for now: run \`lastro archive compact\`, then run again`,
+});
+
 export const remapNotices = ({
   remapped,
   moved,
@@ -84,28 +134,12 @@ export const remapNotices = ({
 }: Tally & {
   /** Areas and months that wait for a later run. */
   readonly postponed: number;
-}): string[] => [
-  ...(remapped > 0
-    ? [`${remapped} orders that were archived earlier now have the columns of the current mapping`]
-    : []),
-  ...(moved > 0 ? [`${plainCount(moved, 'archived order')} moved to another area or month`] : []),
-  ...(retired > 0
-    ? [
-        `removed the archived rows of ${plainCount(retired, 'restored order')} that the mapping reads as open or under another id`,
-      ]
-    : []),
-  ...[...lost].map(
-    ([key, { orders, example }]) =>
-      `warning: the current mapping finds no value for ${key} in ${plainCount(orders, 'archived order')} that had one, such as ${example}. If that is a mistake, correct the mapping: the next run brings the values back`,
-  ),
-  ...[...itemsLeft].map(
-    ([areaId, orderId]) =>
-      `warning: orders of area ${areaId} that were archived earlier, such as ${orderId}, have related items that are still in DynamoDB and not in the archive. Run \`lastro archive restore --area ${areaId} --keep-days 1\`: a run on a later day archives each order with its items`,
-  ),
-  ...[...kept].map(([why, { orders, example }]) => `${orders} archived orders ${keptTexts[why](example)}`),
-  ...(postponed > 0
-    ? [
-        `${postponed} months of an area keep an earlier mapping for now: run \`lastro archive compact\`, then run again`,
-      ]
-    : []),
+}): Notice[] => [
+  ...(remapped > 0 ? [ordersRemappedNotice({ remapped })] : []),
+  ...(moved > 0 ? [ordersMovedNotice({ moved })] : []),
+  ...(retired > 0 ? [restoredOrdersRetiredNotice({ retired })] : []),
+  ...[...lost].map(([key, { orders, example }]) => mappedValuesLostNotice({ key, orders, example })),
+  ...[...itemsLeft].map(([areaId, orderId]) => relatedItemsLeftNotice({ areaId, orderId })),
+  ...[...kept].map(([why, { orders, example }]) => ordersNotRemappedNotice({ orders, why, example })),
+  ...(postponed > 0 ? [remapPostponedNotice({ postponed })] : []),
 ];

@@ -23,6 +23,7 @@ import { openRebuilder } from '../writing/verify-pool.ts';
 import { type RunContext, resumeBatch } from './batch.ts';
 import { selectAndArchive } from './chunks.ts';
 import { archiveDeskOrders } from './desk-orders.ts';
+import { batchUnverifiedNotice, deletionsRefusedNotice, lookupNotUpdatedNotice } from './notices.ts';
 import { remapArchived } from './remap.ts';
 import { selectionOf } from './selection.ts';
 
@@ -84,7 +85,7 @@ export const archiveOrders = async (deps: ArchiveDeps, request: ArchiveRequest):
     },
     async (held) => {
       const { runId } = held;
-      for (const notice of request.notices ?? []) held.note(notice);
+      for (const notice of request.notices ?? []) held.note(notice.message);
       const report = recorded(held, deps.report);
       await archiveBothSources(
         { ...deps, report },
@@ -111,9 +112,9 @@ const recorded = ({ progress, note }: LeasedRun, report: Report = {}): Report =>
     progress({ done: orders, unit: 'desk orders archived' });
     report.deskArchived?.(orders);
   },
-  notice: (message) => {
-    note(message);
-    report.notice?.(message);
+  notice: (notice) => {
+    note(notice.message);
+    report.notice?.(notice);
   },
 });
 
@@ -186,7 +187,7 @@ const archiveAll = async (
       // A verification failure in one area and month does not stop the others from being archived.
       if (!(error instanceof VerificationError)) throw error;
       faults.push(error);
-      deps.report?.notice?.(error.message);
+      deps.report?.notice?.(batchUnverifiedNotice({ cause: error.message }));
     }
   };
   try {
@@ -196,7 +197,7 @@ const archiveAll = async (
       await collect(resumeBatch(context, batch));
     await selectAndArchive(context, selection, folder, collect);
     if (deps.mapping) await recordTableKey(deps.pool, run.table, deps.mapping);
-    if (counts.changed > 0 && counts.removed === 0) deps.report?.notice?.(everyDeletionRefused);
+    if (counts.changed > 0 && counts.removed === 0) deps.report?.notice?.(deletionsRefusedNotice());
     await remapArchived(context);
     const isLookupStale =
       counts.batches + counts.remapped > 0 ||
@@ -208,9 +209,6 @@ const archiveAll = async (
   }
   if (faults[0]) throw faults[0];
 };
-
-const everyDeletionRefused =
-  'every deletion was refused because the order had changed, so these orders are archived but still in DynamoDB. Either a program keeps rewriting closed orders, or the endpoint is an emulator that cannot compare lists and maps, such as dynalite; rehearse on DynamoDB Local or `lastro sandbox orders` instead';
 
 /**
  * Refreshes the index from ids to the archive's data files. A failure is only a warning, since reports can
@@ -229,6 +227,6 @@ const refreshLookup = async ({
       signal,
     );
   } catch (error) {
-    report?.notice?.(`could not update the report lookup index: ${messageOf(error)}`);
+    report?.notice?.(lookupNotUpdatedNotice({ cause: messageOf(error) }));
   }
 };

@@ -1,10 +1,18 @@
-import { plainCount } from '../../shared/wording/counted.ts';
+import type { OnNotice } from '../../shared/notice.ts';
 import { openMisfits } from '../adopt/misfits.ts';
 import { type Item, textOf } from '../items/item.ts';
 import type { OrderRow } from '../items/row-codec.ts';
 import { openAmountFaults } from '../mapping/amount.ts';
 import type { TableMapping } from '../mapping/mapping.ts';
 import { archivedOrdersTable } from '../table/schema.ts';
+import {
+  mappingMisfitNotice,
+  nothingArchivedNotice,
+  orderRewrittenNotice,
+  orderSkippedNotice,
+  ordersSkippedNotice,
+  statusUnknownNotice,
+} from './notices.ts';
 
 /** Limits the distinct statuses and causes that are reported, since free text could yield one for each order. */
 const maxReported = 20;
@@ -35,11 +43,7 @@ type Skipped = { readonly id: string; readonly fault: string };
  * Tells the operator about the orders of one run or plan: those that were skipped, and why. If no closed order can be
  * read, the table has another shape, and each cause is named only once.
  */
-export const openWarnings = (
-  table: string,
-  mapping: TableMapping | undefined,
-  notice: (message: string) => void,
-) => {
+export const openWarnings = (table: string, mapping: TableMapping | undefined, notice: OnNotice) => {
   const adopt = `\`lastro archive adopt ${table}\``;
 
   const amounts = openAmountFaults();
@@ -48,19 +52,17 @@ export const openWarnings = (
   const causes = new Map<string, { id: string; orders: number }>();
   let held: Skipped[] | undefined = [];
 
-  const noticeOrder = ({ id, fault }: Skipped): void => notice(`order ${id} was skipped: ${fault}`);
+  const noticeOrder = ({ id, fault }: Skipped): void => notice(orderSkippedNotice({ id, fault }));
 
   const noticeItemsLeft = (id: string, items: number): void =>
-    notice(
-      `warning: order ${id} was written again without ${plainCount(items, 'related item')} of its archived version, and reports show only the new version. The earlier one stays in ${archivedOrdersTable}. Write all the order's items again, and next time run \`lastro archive restore\` before changing an archived order`,
-    );
+    notice(orderRewrittenNotice({ id, items, archivedOrdersTable }));
 
   const noticeStatus = (status: string): void => {
     // The operator knows of a status that the mapping lists as null. The run's summary still counts its orders.
     if (mapping?.statuses[status] === null) return;
     if (statuses.has(status) || statuses.size === maxReported) return;
     statuses.add(status);
-    notice(`orders in status ${JSON.stringify(status)} were skipped: the status is neither final nor open`);
+    notice(statusUnknownNotice({ status }));
   };
 
   const skip = (order: Skipped): void => {
@@ -88,7 +90,10 @@ export const openWarnings = (
   };
 
   const end = (): void => {
-    for (const note of [...misfits.notes().map((text) => `warning: ${text}`), ...amounts.notes()]) {
+    for (const note of [
+      ...misfits.notes().map((text) => mappingMisfitNotice({ text })),
+      ...amounts.notices(),
+    ]) {
       notice(note);
     }
 
@@ -96,12 +101,8 @@ export const openWarnings = (
 
     // A few faulty orders among recent ones are named, because somebody has to correct each of them.
     if (held.length <= maxReported) held.forEach(noticeOrder);
-    else
-      for (const [fault, { id, orders }] of causes)
-        notice(`${orders} orders were skipped, such as ${id}: ${fault}`);
-    notice(
-      `no order could be archived. If the table has other names, statuses or dates, run ${adopt} to propose a mapping`,
-    );
+    else for (const [fault, { id, orders }] of causes) notice(ordersSkippedNotice({ orders, id, fault }));
+    notice(nothingArchivedNotice({ adopt }));
   };
 
   return { add, addPage: misfits.addPage, end };

@@ -3,6 +3,7 @@ import type { Lake } from '../../lake/lake.ts';
 import type { Journal } from '../../platform/journal/journal.ts';
 import type { Tx } from '../../platform/postgres/pool.ts';
 import type { SigningKeys } from '../../platform/security/signing-keys.ts';
+import type { Notice, OnNotice } from '../../shared/notice.ts';
 import type { OrdersTable } from '../dynamodb/orders-table.ts';
 import type { Age } from '../eligibility.ts';
 import type { TableMapping } from '../mapping/mapping.ts';
@@ -51,7 +52,7 @@ export type Report = {
   /** Reports the number of desk orders archived so far. */
   readonly deskArchived?: (orders: number) => void;
   /** Reports a warning that does not stop the run. */
-  readonly notice?: (message: string) => void;
+  readonly notice?: OnNotice;
 };
 
 export type Limits = {
@@ -106,7 +107,7 @@ export type ArchiveRequest = {
   /** The installation has no such table, so only the desk's orders are archived. */
   readonly withoutTable?: boolean;
   /** The first lines of the run's log. */
-  readonly notices?: readonly string[];
+  readonly notices?: readonly Notice[];
   readonly olderThan: Age;
   /** Minimum age for archiving in individual areas, which overrides the default in `olderThan`. */
   readonly areaAges: ReadonlyMap<string, Age>;

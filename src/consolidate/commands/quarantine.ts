@@ -2,6 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { findTable, refreshReaders } from '../../lake/lake.ts';
 import { type CliContext, write, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/errors.ts';
+import { printNotices } from '../../shared/notice.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { type CommandDeps, withDeps } from '../dependencies.ts';
 import { entryHadSchema } from '../edits.ts';
@@ -47,7 +48,7 @@ export const replayCommand = (context: CliContext, options: QuarantineOptions): 
     await checkEvents(deps, options.table);
     const replacement = options.file === undefined ? undefined : await readFile(options.file);
     const request = { table: options.table, filter: options, signal: context.signal };
-    const report = { notice: (message: string) => void context.stderr.write(`${message}\n`) };
+    const report = { notice: printNotices(context.stderr) };
     // If the table's entry has lost its schema, a new event would be loaded unchecked too.
     const isDeclared = declaredOptions(context, options.table).source !== undefined;
     const isRemoved = isDeclared && (await entryHadSchema(deps.pool, options.table));

@@ -3,6 +3,7 @@ import type { CliContext } from '../../platform/cli/context.ts';
 import { workFolder } from '../../platform/cli/temp-dir.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { concludeRun } from '../../platform/jobs/conclude-run.ts';
+import { noticeTexts, printNotices } from '../../shared/notice.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { withDeps } from '../dependencies.ts';
 import { refreshDomains } from '../domains/refresh.ts';
@@ -21,7 +22,7 @@ export const refreshCommand = (context: CliContext, options: RunOptions, limits:
 
     return withDeps(context, options, async (deps) => {
       await loadTable(deps.lake, table);
-      const notice = (message: string): void => void context.stderr.write(`${message}\n`);
+      const notice = printNotices(context.stderr);
       await using session = await openBatchSession(
         { ...deps, limits },
         await workFolder(context.config().LASTRO_HOME),
@@ -38,7 +39,7 @@ export const refreshCommand = (context: CliContext, options: RunOptions, limits:
         (domain) => `${domain.table}: ${plainCount(domain.rows, 'row')}, ${domain.state}`,
       );
       return {
-        result: { fields: { domains: built }, incomplete: [...waiting.values()] },
+        result: { fields: { domains: built }, incomplete: noticeTexts([...waiting.values()]) },
         text: lines.join('\n') || 'No domain was rebuilt.',
       };
     });

@@ -3,6 +3,7 @@ import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import type { CommandResult } from '../../platform/jobs/conclude-run.ts';
 import { showBytes } from '../../shared/bytes.ts';
 import { messageOf } from '../../shared/errors.ts';
+import { noticeTexts, type OnNotice } from '../../shared/notice.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { type Consolidated, type ConsolidateRequest, consolidate, planOnly } from '../consolidate.ts';
 import { type CommandDeps, withDeps } from '../dependencies.ts';
@@ -17,6 +18,7 @@ import type { Readers } from '../reading/pool.ts';
 import { rememberedSchema } from '../remembered.ts';
 import { formerEntries, refuseRenamedEvents } from '../renaming.ts';
 import { parsePartitionBy } from '../writing/tables.ts';
+import { feedbackDeadNotice, feedbackFailedNotice, feedbackWaitingNotice } from './notices.ts';
 import { inputOf, type RunOptions } from './options.ts';
 
 /** A source that reader threads have begun to list. */
@@ -102,20 +104,14 @@ export const runOnce = (
 /** Kafka's errors become notices, and never fail the run. */
 export const deliverAndReport = async (
   deliver: () => Promise<Delivered>,
-  notice: (message: string) => void,
+  notice: OnNotice,
 ): Promise<void> => {
   try {
     const { dead, pending, error } = await deliver();
-    if (error !== undefined)
-      notice(
-        `${plainCount(pending, 'feedback message is', 'feedback messages are')} waiting for Kafka: ${error}`,
-      );
-    else if (dead > 0)
-      notice(
-        `${plainCount(dead, 'feedback message is invalid and was', 'feedback messages are invalid and were')} sent to the dead-letter topic`,
-      );
+    if (error !== undefined) notice(feedbackWaitingNotice({ pending, error }));
+    else if (dead > 0) notice(feedbackDeadNotice({ dead }));
   } catch (error) {
-    notice(messageOf(error));
+    notice(feedbackFailedNotice({ cause: messageOf(error) }));
   }
 };
 
@@ -138,7 +134,12 @@ const showPlan = (context: CliContext, planned: Plan, { json }: RunOptions): Pro
   });
   const head = `${plainCount(files, 'file')} to load, ${showBytes(bytes)}; ${skipped} already loaded, ${deferred} deferred, ${ignored} ignored (other file types)`;
   const plan = { files: files + skipped + deferred, skipped, ignored, deferred, bytes, batches: shown };
-  return writeOutput(context, json, plan, [head, ...lines, ...ignoredNotices(planned)].join('\n'));
+  return writeOutput(
+    context,
+    json,
+    plan,
+    [head, ...lines, ...noticeTexts(ignoredNotices(planned))].join('\n'),
+  );
 };
 
 const describeRun = (

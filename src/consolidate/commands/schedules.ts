@@ -45,7 +45,7 @@ export const addScheduleCommand = async (
   await withJobs(context, (jobs) => scheduleRun(jobs, consolidateRun, { cron, input }));
 
   const notice = declaredNotice(context.config(), table);
-  if (notice) context.stderr.write(`${notice}\n`);
+  if (notice) context.stderr.write(`${notice.message}\n`);
   const text = `Scheduled ${source.url} → ${table} at "${cron}" (UTC). It runs only while a worker is running. A single pass (lastro worker --role data --once) also runs it.`;
   await writeOutput(context, options.json, { cron, ...withCurrentFolder(input) }, text);
 };
@@ -60,7 +60,7 @@ export const removeSchedule = async (context: CliContext, table: string): Promis
     unscheduleConsolidation({ jobs, db: await context.postgres() }, table),
   );
 
-  if (notice && !isRemoved) throw new ExpectedError(notice, 1);
-  if (notice) context.stderr.write(`${notice}\n`);
+  if (notice && !isRemoved) throw new ExpectedError(notice.message, 1);
+  if (notice) context.stderr.write(`${notice.message}\n`);
   return isRemoved;
 };

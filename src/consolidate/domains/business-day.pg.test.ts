@@ -77,7 +77,7 @@ it('gives notice of events in strings and arrays, which a domain can then unwrap
   const notices: string[] = [];
   await fixture.put('a.jsonl', `${JSON.stringify(event(1, 1, 10))}\n${event(2, 1, 20)}`);
   await fixture.put('b.json', ` [{"id":9007199254740993,"saldo":30},${JSON.stringify(event(4, 1, 40))}]`);
-  await fixture.run({ report: { notice: (message) => notices.push(message) } });
+  await fixture.run({ report: { notice: ({ message }) => notices.push(message) } });
   expect(notices).toEqual([
     expect.stringMatching(/^2 documents are JSON strings or arrays.*-- unwrap: true/),
   ]);
@@ -130,7 +130,7 @@ it('names a computed floating-point column once, when the table gets it', async 
     await fixture.put(`${id}.json`, event(id, 1, 1466555));
     await fixture.run({
       domains: [domain('totais', 'id', sql)],
-      report: { notice: (text) => notices.push(text) },
+      report: { notice: ({ message }) => notices.push(message) },
     });
   }
 
@@ -148,7 +148,7 @@ it("the guide's Debezium domain keeps the latest change if the sink partitions b
   const notices: string[] = [];
   await fixture.run({
     domains: [parseDomain('contas.sql', sql)],
-    report: { notice: (text) => notices.push(text) },
+    report: { notice: ({ message }) => notices.push(message) },
   });
 
   expect(await rowsOf('contas', 'id', 'saldo')).toEqual(['1 10']);

@@ -36,7 +36,10 @@ it('partitions by a local day, and raises and resolves an alert, also in a rollb
   await fixture.run({ domains });
   await fixture.put('b.jsonl', event(3, '2024-01-01T12:00:00Z'));
   const notices: string[] = [];
-  const { runId } = await fixture.run({ domains, report: { notice: (notice) => notices.push(notice) } });
+  const { runId } = await fixture.run({
+    domains,
+    report: { notice: ({ message }) => notices.push(message) },
+  });
 
   expect(await rowsOf('dias')).toEqual(['01-01 2', '01-02 1']);
   expect(await partitionsOf('dias')).toEqual(['dia']);
@@ -57,7 +60,7 @@ it('says that the Hive table must be created again if an edit changes the partit
 
   const notices: string[] = [];
   const domains = [parseDomain('dias.sql', `-- key: dia\n${perDay}`)];
-  await fixture.run({ domains, report: { notice: (notice) => notices.push(notice) } });
+  await fixture.run({ domains, report: { notice: ({ message }) => notices.push(message) } });
 
   expect(await partitionsOf('dias')).toEqual([]);
   expect(notices).toContainEqual(expect.stringMatching(/Hive manifests.*lastro table hive kconnect.dias/));

@@ -1,4 +1,5 @@
 /** What a consolidation's own commands do about its domains. Workers also refresh them like any other transform. */
+
 import {
   alertText,
   isTracked,
@@ -9,9 +10,11 @@ import {
 } from '../../lake/lake.ts';
 import { printable } from '../../platform/cli/table.ts';
 import { runOrigin } from '../../platform/jobs/runs.ts';
+import type { Notice } from '../../shared/notice.ts';
 import { changeFeedback } from '../feedback/changes.ts';
 import { domainDefinition } from './definition.ts';
 import type { Domain } from './models.ts';
+import { domainAlertNotice, domainWaitsNotice } from './notices.ts';
 
 export type DomainDeps = TransformDeps & {
   readonly domains?: readonly Domain[];
@@ -30,7 +33,7 @@ export type BuiltDomain = {
 export type RefreshedDomains = {
   readonly built: BuiltDomain[];
   /** A notice for each domain that keeps its rows for now, by table. */
-  readonly waiting: ReadonlyMap<string, string>;
+  readonly waiting: ReadonlyMap<string, Notice>;
   readonly failures: string[];
 };
 
@@ -67,7 +70,7 @@ export const refreshDomains = async (
     },
   );
 
-  const refreshed = { built: [] as BuiltDomain[], waiting: new Map<string, string>() };
+  const refreshed = { built: [] as BuiltDomain[], waiting: new Map<string, Notice>() };
   for (const { node, table, state, rows, partitions, waitingFor = [], alerts } of outcomes) {
     if (state === 'done' || state === 'unchanged') {
       refreshed.built.push({
@@ -78,13 +81,10 @@ export const refreshDomains = async (
       });
     }
     if (state === 'waiting') {
-      refreshed.waiting.set(
-        table,
-        `${table} waits for ${waitingFor.join(', ') || 'its sources'}, and keeps its rows`,
-      );
+      refreshed.waiting.set(table, domainWaitsNotice({ table, waitingFor }));
     }
     for (const alert of alerts) {
-      deps.notice?.(printable(`${table}: ${alertText(alert)}`));
+      deps.notice?.(domainAlertNotice({ alert: printable(`${table}: ${alertText(alert)}`) }));
     }
   }
   return { ...refreshed, failures: outcomes.flatMap(({ error }) => error ?? []).map(withoutEarlierCause) };

@@ -6,6 +6,8 @@ import {
   ownerProperty,
   staleModels,
 } from '../../lake/lake.ts';
+import type { Notice } from '../../shared/notice.ts';
+import { domainsStaleNotice } from './notices.ts';
 
 /** Returns the stale domains of an events table. A run without `--domains` leaves them stale. */
 export const staleDomains = async ({ lake, pool }: CommitDeps, events: string): Promise<string[]> => {
@@ -22,9 +24,7 @@ export const staleDomains = async ({ lake, pool }: CommitDeps, events: string): 
   return domains;
 };
 
-export const staleDomainNotices = (domains: readonly string[]): string[] => {
+export const staleDomainNotices = (domains: readonly string[]): Notice[] => {
   if (domains.length === 0) return [];
-  return [
-    `These domains are stale: ${domains.join(', ')}. Run again with --domains FOLDER to refresh them, or remove one with lastro table drop NAME --yes --force`,
-  ];
+  return [domainsStaleNotice({ domains })];
 };

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import type { Worker } from 'node:worker_threads';
 import { openOnce } from '../../platform/concurrency.ts';
 import type { AwsCredentials } from '../../platform/store/sigv4.ts';
+import type { Notice } from '../../shared/notice.ts';
 import { sum } from '../../shared/sum.ts';
 import type { InputFormat } from '../input-format.ts';
 import { listObjects } from '../listing/bucket.ts';
@@ -55,7 +56,7 @@ export type Listing = {
   /** The listed folders; iterable only once. A large folder comes in several parts. */
   readonly folders: Iterable<ListedFolder>;
   /** Warnings about skipped input: unreadable folders, and files whose names are not UTF-8. */
-  readonly notices: readonly string[];
+  readonly notices: readonly Notice[];
 };
 
 /** Worker threads that list the source once at startup, and then read batches from it. */
@@ -105,7 +106,7 @@ export const openReaders = ({
 }): Readers => {
   const workers = Array.from({ length: readingThreads() }, () => startReadingThread({ source, limits }));
   const credentials = source.kind === 's3' ? sourceCredentials(source) : undefined;
-  const notices: string[] = [];
+  const notices: Notice[] = [];
   const closed = new AbortController();
   const ends = signal ? AbortSignal.any([signal, closed.signal]) : closed.signal;
   const spool = openSpool();
@@ -113,7 +114,7 @@ export const openReaders = ({
     source.kind === 's3' && credentials
       ? listObjects(source, credentials, spool.add, ends)
       : listDirectory(
-          { workers, url: source.url, notice: (message) => notices.push(message) },
+          { workers, url: source.url, notice: (notice) => notices.push(notice) },
           spool.add,
           ends,
         );

@@ -94,7 +94,10 @@ export const openCliContext = (proc: NodeJS.Process): OpenCliContext => {
       const { parseConfig } = await import('../../platform/config.ts');
       const { misspeltSettings } = await import('../installation/misspelt-settings.ts');
       readConfig = () => parseConfig(env);
-      for (const warning of misspeltSettings(proc.env)) proc.stderr.write(`lastro: warning: ${warning}\n`);
+      for (const warning of misspeltSettings(proc.env)) {
+        const { settingMisspeltNotice } = await import('../installation/notices.ts');
+        proc.stderr.write(`lastro: warning: ${settingMisspeltNotice({ warning }).message}\n`);
+      }
 
       const source = env['LASTRO_CONFIG'];
       if (source && usesConfigFolder(needs, source)) await applyConfigFolder(env, proc.env);

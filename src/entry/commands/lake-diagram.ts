@@ -1,4 +1,5 @@
 /** `lastro pipeline lineage --mermaid` */
+
 import { buildDiagram, type Diagram, mermaidText, readDiagram } from '../../flows/flows.ts';
 import { openConfiguredLake } from '../../lake/lake.ts';
 import { loadPipelines } from '../../pipelines/pipelines.ts';
@@ -9,13 +10,14 @@ import { openDuckDb } from '../../platform/duckdb/session.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { hasEmbeddedDatabase } from '../../recovery/recovery.ts';
 import { around } from '../../shared/diagram.ts';
+import { printNotices } from '../../shared/notice.ts';
 
 /** Without an installation, as in a pull request's checks, the diagram has only what the files define. */
 const loadDiagram = async (context: CliContext, name: string | undefined): Promise<Diagram> => {
   const config = context.config();
-  const notice = (message: string): void => void context.stderr.write(`${message}\n`);
+  const notice = printNotices(context.stderr);
   const { listed, broken } = await loadPipelines(config.LASTRO_PIPELINES, config.LASTRO_HOME);
-  for (const file of broken) notice(formatBrokenFile(file));
+  for (const file of broken) context.stderr.write(`${formatBrokenFile(file)}\n`);
 
   if (config.DATABASE_URL || hasEmbeddedDatabase(config.LASTRO_HOME)) {
     const db = await context.postgres();

@@ -31,6 +31,7 @@ import { usesSandbox } from '../../platform/real-systems.ts';
 import type { KafkaAddress } from '../../platform/settings/kafka-address.ts';
 import { defaultSender } from '../../platform/settings/messaging.ts';
 import { messageOf } from '../../shared/errors.ts';
+import { noticeTexts } from '../../shared/notice.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { readUpRecord } from '../home-lock.ts';
 import { type Checks, type Finding, fail, ok, warn } from './finding.ts';
@@ -335,7 +336,7 @@ const checkAdapters = async (folder: string, config: Config): Promise<Finding> =
   return ok(
     [
       Object.keys(adapters).join(', ') || 'none',
-      ...builtInNotices(adapters, partnerConnections(config), config.MANDATES_SERVE),
+      ...noticeTexts(builtInNotices(adapters, partnerConnections(config), config.MANDATES_SERVE)),
     ].join('. '),
   );
 };

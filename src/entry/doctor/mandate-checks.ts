@@ -46,9 +46,9 @@ const maxNamedFor = (code: string): number => (common.includes(code) ? 20 : Numb
  */
 export const checkMandates = (config: Config): Promise<Finding> =>
   checkStoredData(config, async (pool) => {
-    const { findAreaWarnings, findWarnings } = await import('../../mandates/mandates.ts');
+    const { areaWarningLines, findWarnings } = await import('../../mandates/mandates.ts');
     const { checked, companies } = await findWarnings(pool, new Date());
-    const ofAreas = await findAreaWarnings(pool, new Date());
+    const ofAreas = await areaWarningLines(pool, new Date());
     if (companies.length + ofAreas.length === 0) {
       return ok(`no warnings (companies checked: ${checked})`);
     }

@@ -14,6 +14,7 @@ import { whenFree } from '../../platform/jobs/when-free.ts';
 import { prepareWork } from '../../platform/jobs/work.ts';
 import { addressOf } from '../../platform/postgres/pool.ts';
 import { hasEmbeddedDatabase } from '../../recovery/recovery.ts';
+import { noticeTexts } from '../../shared/notice.ts';
 import { tableRetentionRun } from '../../tables/jobs.ts';
 import { transformRun } from '../../transforms/jobs.ts';
 import { behindCauses, knownFiles, recordedRemovals, tablesBehind } from '../../transforms/transforms.ts';
@@ -21,6 +22,7 @@ import { allWork, type WorkDeps } from '../queues.ts';
 import { openJobDeps, prepareWorker } from './data-jobs.ts';
 import { requireDataSecrets } from './data-secrets.ts';
 import { type DataParts, openDataParts } from './data-services.ts';
+import { embeddedDatabaseNotice, streamsNotReadNotice, timeLimitReachedNotice } from './notices.ts';
 import { passNotices } from './pass-notices.ts';
 import { openPassOrder } from './pass-order.ts';
 import { describePass, type Passed } from './pass-report.ts';
@@ -70,17 +72,16 @@ const doDueWork = async (
   const stopped = timeUp.aborted;
   const unsent = parts.config.KAFKA_BROKERS && !stopped ? await sendWaitingFeedback(deps, stopping) : [];
   const unapplied = stopped ? [] : await order.leftUndone();
-  const outdated = taken.includes(pipelineRun) ? await outdatedNotices(deps) : [];
+  const outdated = taken.includes(pipelineRun) ? noticeTexts(await outdatedNotices(deps)) : [];
   const { firing, incomplete } = await sendAlerts();
 
   // The Terraform example's alarm counts these lines.
   parts.log.info({ runs: runs.length, stopped }, 'pass finished');
 
   const notices = await passNotices({ deps, taken, removedBefore });
-  if (stopped) notices.push('Stopped at --max-minutes. The next pass continues.');
-  if (parts.config.LASTRO_STREAMS?.length)
-    notices.push('Streams (LASTRO_STREAMS) were not read: they need a permanent worker.');
-  if (!parts.config.DATABASE_URL) notices.push(`Used the embedded database in ${parts.config.LASTRO_HOME}.`);
+  if (stopped) notices.push(timeLimitReachedNotice());
+  if (parts.config.LASTRO_STREAMS?.length) notices.push(streamsNotReadNotice());
+  if (!parts.config.DATABASE_URL) notices.push(embeddedDatabaseNotice({ home: parts.config.LASTRO_HOME }));
 
   const catalogue = await loadPipelines(parts.config.LASTRO_PIPELINES, parts.config.LASTRO_HOME);
   const behind = await tablesBehind(parts.db, await skippedPipelines(parts.db, catalogue));
@@ -89,7 +90,7 @@ const doDueWork = async (
     runs,
     alerts: firing,
     stopped,
-    notices,
+    notices: noticeTexts(notices),
     lacking,
     behind: [...behind].map(([table, sources]) => ({ table, behind: sources })),
     causes: await behindCauses(parts.db),

@@ -8,6 +8,7 @@ import { explainBrokenFile } from '../../platform/cli/declared-files.ts';
 import type { Work } from '../../platform/jobs/work.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { maskText } from '../../shared/mask.ts';
+import { defineNotice, type Notice, prefixNotice } from '../../shared/notice.ts';
 import { removalNotices } from '../../transforms/transforms.ts';
 import { deskWarnings } from '../desk-warnings.ts';
 import type { WorkDeps } from '../queues.ts';
@@ -20,13 +21,19 @@ export type FinishedPass = {
   readonly removedBefore: readonly string[];
 };
 
-type NoticeSource = (pass: FinishedPass) => Promise<readonly string[]>;
+type NoticeSource = (pass: FinishedPass) => Promise<readonly Notice[]>;
+
+const pipelineFileBrokenNotice = defineNotice({
+  code: 'entry.pipeline_file_broken',
+  harmlessBecause: "The file's pipeline does not run, so its tables keep their rows.",
+  message: ({ explanation }: { explanation: string }) => explanation,
+});
 
 /** In the order in which their notices are printed. */
 const noticeSources: readonly NoticeSource[] = [
   async ({ deps: { config } }) => {
     const { broken } = await loadPipelines(config.LASTRO_PIPELINES, config.LASTRO_HOME);
-    return broken.map((file) => maskText(explainBrokenFile(file)));
+    return broken.map((file) => pipelineFileBrokenNotice({ explanation: maskText(explainBrokenFile(file)) }));
   },
   async ({ deps, taken }) => (taken.includes(pipelineRun) ? notYetDue(deps) : []),
   ({ deps, removedBefore }) => removalNotices(deps, removedBefore),
@@ -36,18 +43,24 @@ const noticeSources: readonly NoticeSource[] = [
         { config, env, stored: { lake, pool: db } },
         deskWarnings(config),
       );
-      return warnings.map((warning) => `warning: ${warning}`);
+      return warnings.map((warning) => prefixNotice('warning: ', warning));
     }),
 ];
 
+const noticesMissingNotice = defineNotice({
+  code: 'entry.notices_missing',
+  harmlessBecause: 'Notices are collected after the pass has done and recorded its work.',
+  message: ({ cause }: { cause: string }) => `Some notices may be missing: ${cause}`,
+});
+
 /** Collects the notices after the last step. A source that fails is reported, and hides no other. */
-export const passNotices = async (pass: FinishedPass): Promise<string[]> => {
-  const notices: string[] = [];
+export const passNotices = async (pass: FinishedPass): Promise<Notice[]> => {
+  const notices: Notice[] = [];
   for (const source of noticeSources) {
     try {
       notices.push(...(await source(pass)));
     } catch (error) {
-      notices.push(`Some notices may be missing: ${maskText(messageOf(error))}`);
+      notices.push(noticesMissingNotice({ cause: maskText(messageOf(error)) }));
     }
   }
   return notices;

@@ -1,9 +1,11 @@
 /** What a pass prints, as text and as JSON. */
+
 import type { ActiveAlert } from '../../alerts/contract.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import type { CommandResult } from '../../platform/jobs/conclude-run.ts';
 import type { SetAside } from '../../platform/jobs/outcomes/outcome.ts';
 import type { JobReport } from '../../platform/jobs/perform.ts';
+import type { NoticeText } from '../../shared/notice.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { type BehindCauses, describeBehind } from '../../transforms/transforms.ts';
 
@@ -13,7 +15,7 @@ export type Passed = {
   /** Whether `--max-minutes` ended the pass. */
   readonly stopped: boolean;
   /** The notices that belong to no run. */
-  readonly notices: readonly string[];
+  readonly notices: readonly NoticeText[];
   /** The systems for which this pass has no settings. Only the JSON names them. */
   readonly lacking: readonly string[];
   /** The tables that lack data, each with the upstream tables at fault. */
@@ -78,7 +80,7 @@ const totalSetAside = (runs: readonly JobReport[]): SetAside => {
   };
 };
 
-const allNotices = ({ runs, notices, lacking }: Passed): string[] => [
+const noticeLines = ({ runs, notices, lacking }: Passed): string[] => [
   ...runs.flatMap((run) => (run.notices ?? []).map((text) => `${nameRun(run)}: ${text}`)),
   ...notices,
   ...(lacking.length > 0 ? [`Not configured here: ${lacking.join(', ')}.`] : []),
@@ -105,7 +107,7 @@ export const describePass = (passed: Passed): CommandResult => {
   ];
 
   const result = {
-    fields: { runs, alerts, stopped, notices: allNotices(passed), behind, ...totalSetAside(runs) },
+    fields: { runs, alerts, stopped, notices: noticeLines(passed), behind, ...totalSetAside(runs) },
     error: failures.length > 0 ? new ExpectedError(failures.join('\n  '), 1) : undefined,
     incomplete: [...runs.flatMap(leftUndone), ...incomplete],
     critical: alerts

@@ -9,10 +9,12 @@ import { FileError } from '../../platform/io/file-error.ts';
 import { chunksOf, headOf } from '../../platform/io/source.ts';
 import { isZip, openZip } from '../../platform/io/zip.ts';
 import { codeOf, messageOf } from '../../shared/errors.ts';
+import type { OnNotice } from '../../shared/notice.ts';
 import type { FileFormat } from '../formats/format.ts';
 import { formatOf } from '../formats/formats.ts';
 import { workbookPartOf } from '../xlsx/workbook.ts';
 import { chooseMembers, type MemberChoice } from './members.ts';
+import { memberSkippedNotice } from './notices.ts';
 
 export type LocalFile = { readonly name: string; readonly path: string };
 
@@ -26,7 +28,7 @@ export type DataFile = LocalFile & {
 export type Scratch = MemberChoice & {
   readonly folder: string;
   readonly signal?: AbortSignal;
-  readonly notice?: (text: string) => void;
+  readonly notice?: OnNotice;
 };
 
 /** An archive may unpack to 1 GB, or to 200 times its size if that is more. Tables compress about tenfold. */
@@ -124,7 +126,7 @@ export const unpack = async (
       for (const one of await unpack({ ...scratch, member: undefined }, member, depth + 1, share))
         files.push({ ...one, archive: file.name });
     } else if (!name.includes('__MACOSX/'))
-      scratch.notice?.(`${file.name}/${name}: not a data file, skipped`);
+      scratch.notice?.(memberSkippedNotice({ fileName: file.name, name }));
   }
   return files;
 };

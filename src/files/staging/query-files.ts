@@ -14,6 +14,7 @@ import type { Column, ColumnType } from '../tables/columns.ts';
 import { type Inspected, type InspectOptions, inspect } from './inspect.ts';
 import { type DataFile, type Scratch, spool, unpack } from './local-files.ts';
 import { requireOneTable, splitMemberPath } from './members.ts';
+import { fileReadAsNotice, jsonDocumentNotice, sharedRowsRepeatedNotice } from './notices.ts';
 import { partitionFolders } from './partitions.ts';
 import { stageRows } from './staged-rows.ts';
 import { commonType } from './unify.ts';
@@ -104,7 +105,7 @@ export const noteJsonRecords = async ({ notice }: Scratch, path: string): Promis
   if (!/\.json$/i.test(path) || !(await stat(path).catch(() => undefined))?.isFile()) return;
 
   await using table = await openTable({ name: path, path, format: json }).catch(() => undefined);
-  for (const note of table?.assumptions().notes ?? []) notice?.(`${path}: ${note}`);
+  for (const note of table?.assumptions().notes ?? []) notice?.(jsonDocumentNotice({ path, note }));
 };
 
 /**
@@ -142,9 +143,7 @@ export const stageForQuery = async (
   await connection.run('SET preserve_insertion_order = true');
 
   if (inputs.filter(({ format }) => format.identity).length > 1)
-    scratch.notice?.(
-      `${pattern}: rows that several files share are repeated here; lastro load stores them once`,
-    );
+    scratch.notice?.(sharedRowsRepeatedNotice({ pattern }));
 
   const union = unionOf(files);
   const select = async (input: DataFile, file: Inspected): Promise<string> => {
@@ -171,7 +170,7 @@ export const stageForQuery = async (
       ...checkedTexts(assumptions),
       ...notes,
     ];
-    scratch.notice?.(`${input.name}: ${lines.join('\n  ')}`);
+    scratch.notice?.(fileReadAsNotice({ name: input.name, lines }));
     return `(SELECT ${values.join(', ')} FROM ${relation})`;
   };
 

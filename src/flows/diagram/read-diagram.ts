@@ -1,4 +1,5 @@
 /** Reads the diagram of an installation, from its definitions and from what it has stored. */
+
 import type { Pool } from 'pg';
 import { scheduledConsolidations } from '../../consolidate/consolidate.ts';
 import {
@@ -15,6 +16,7 @@ import { openDuckDb } from '../../platform/duckdb/session.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { latestRuns } from '../../platform/jobs/latest-runs.ts';
 import { listPublications } from '../../publish/publish.ts';
+import { defineNotice, type OnNotice } from '../../shared/notice.ts';
 import { type LakeNode, lakeGraph } from '../../transforms/transforms.ts';
 import { type FlowKey, tableOf } from '../access.ts';
 import { runKinds } from '../schema.ts';
@@ -28,7 +30,7 @@ export type DiagramDeps = {
   /** Also shows the built-in pipelines that have never run. */
   readonly hasUnusedPipelines?: boolean;
   /** Is told if the definitions cannot be read. The diagram then shows what is stored. */
-  readonly notice?: (message: string) => void;
+  readonly notice?: OnNotice;
 };
 
 export const readStoredLake = async ({ db, lake }: Pick<DiagramDeps, 'db' | 'lake'>): Promise<StoredLake> => {
@@ -81,13 +83,19 @@ const readDefinitions = async (deps: DiagramDeps, { flows }: StoredLake): Promis
   });
 };
 
+const definitionsUnreadableNotice = defineNotice({
+  code: 'flows.definitions_unreadable',
+  harmlessBecause: 'The diagram changes nothing, and every table that it shows exists.',
+  message: ({ cause }: { cause: string }) => `Only the stored tables are shown: ${cause}`,
+});
+
 export const readDiagram = async (deps: DiagramDeps): Promise<Diagram> => {
   const stored = await readStoredLake(deps);
 
   // An API process may lack the folders that the data workers have.
   const graph = await readDefinitions(deps, stored).catch((error: unknown) => {
     if (!(error instanceof ExpectedError)) throw error;
-    deps.notice?.(`Only the stored tables are shown: ${error.message}`);
+    deps.notice?.(definitionsUnreadableNotice({ cause: error.message }));
     return [];
   });
   return buildDiagram(graph, stored);

@@ -17,6 +17,7 @@ import {
 import type { Tx } from '../../platform/postgres/pool.ts';
 import { awsRequests } from '../../platform/proxy.ts';
 import { messageOf } from '../../shared/errors.ts';
+import { defineNotice } from '../../shared/notice.ts';
 import type { Catalog, CatalogEntry, Swap, TableName } from '../iceberg/catalog.ts';
 
 export type GlueCatalogOptions = {
@@ -82,6 +83,13 @@ const isIceberg = (table: GlueTable): boolean => table.Parameters?.table_type?.t
 const isDenied = (error: unknown): boolean =>
   error instanceof Error && error.name === 'AccessDeniedException';
 
+const glueDatabaseSkippedNotice = defineNotice({
+  code: 'lake.glue_database_skipped',
+  harmlessBecause: "Glue only mirrors this lake's catalog, and the lake's own databases are listed by name.",
+  message: ({ database, cause }: { database: string; cause: string }) =>
+    `skipped the Glue database ${database}: ${cause}`,
+});
+
 const listTables = async ({ client, mirror }: Place, namespace: string | undefined): Promise<TableName[]> => {
   const found: TableName[] = [];
   for (const database of namespace === undefined ? await databases(client) : [namespace]) {
@@ -100,7 +108,7 @@ const listTables = async ({ client, mirror }: Place, namespace: string | undefin
       // the lake's own databases are also listed by name. If Glue is the lake's only catalog, the list must
       // be complete.
       if (!mirror) throw error;
-      process.emitWarning(`skipped the Glue database ${database}: ${messageOf(error)}`);
+      process.emitWarning(glueDatabaseSkippedNotice({ database, cause: messageOf(error) }).message);
     }
   }
   return found;

@@ -1,4 +1,5 @@
 import { messageOf } from '../../shared/errors.ts';
+import { defineNotice } from '../../shared/notice.ts';
 import { type Catalog, formatTableName, isLakeTable, type TableName } from '../iceberg/catalog.ts';
 
 export type CatalogMirror = {
@@ -42,10 +43,16 @@ export const mirrorCatalog = ({ from, to }: { from: Catalog; to: Catalog }): Cat
   },
 });
 
+const mirrorStepSkippedNotice = defineNotice({
+  code: 'lake.mirror_step_skipped',
+  harmlessBecause: "The lake's own catalog is unchanged, and the next synchronisation tries again.",
+  message: ({ what, cause }: { what: string; cause: string }) => `${what}: ${cause}`,
+});
+
 const warn =
   (what: string) =>
   (error: unknown): undefined => {
-    process.emitWarning(`${what}: ${messageOf(error)}`);
+    process.emitWarning(mirrorStepSkippedNotice({ what, cause: messageOf(error) }).message);
   };
 
 /**

@@ -147,7 +147,7 @@ describe.skipIf(!hasSeaweed()).each([
             const { windows } = await each.run(
               pipeline,
               {},
-              { send: transport.send, env, pipelines, notice: (message) => notices.push(message) },
+              { send: transport.send, env, pipelines, notice: ({ message }) => notices.push(message) },
             );
             expect(windows.filter(({ error }) => error)).toEqual([]);
           }
@@ -227,7 +227,7 @@ describe.skipIf(!hasSeaweed()).each([
       const table = changingTable(fixture, 'motores', { gold });
       const notices: string[] = [];
       // 230 ids give `gold.por_id` more partitions than one INSERT may write.
-      await table.take(load(230), { notice: (message) => notices.push(message) });
+      await table.take(load(230), { notice: ({ message }) => notices.push(message) });
       expect(await fixture.rows('gold.parte', 'pct')).toEqual([{ pct: '66.67' }]);
       expect(await fixture.rows('gold.parte_trino', 'pct')).toEqual([{ pct: '66.00' }]);
       expect(await fixture.rows('gold.so_trino')).toEqual([{ n: '1' }]);

@@ -11,6 +11,7 @@ import { ExpectedError } from '../../platform/errors.ts';
 import { type CommandResult, concludeRun, type RunFlags } from '../../platform/jobs/conclude-run.ts';
 import { markIncomplete } from '../../platform/jobs/outcomes/outcome.ts';
 import { runUnderLease } from '../../platform/jobs/runs.ts';
+import { noticeTexts } from '../../shared/notice.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { hiveLocation, hiveStatements, setHiveManifests } from '../catalog/hive-manifests.ts';
 import { openLakeCache } from '../file-cache.ts';
@@ -26,6 +27,7 @@ import { relocateTable } from '../maintenance/relocate.ts';
 import { transformOwner } from '../model-registry/model.ts';
 import { refreshReaders } from '../model-registry/stale-readers.ts';
 import { openCommandLake, withTable } from './dependencies.ts';
+import { compactionObstacleNotice, maintenanceSkippedNotice } from './notices.ts';
 import { rollBackTable } from './rollback.ts';
 
 const tableArgument = ['<name>', 'table name, as namespace.table'] as const;
@@ -237,8 +239,10 @@ const maintain = async (
     joinedFiles: total(({ joinedFiles }) => joinedFiles),
   };
 
-  const notices = done.flatMap(({ skipped }) => skipped ?? []);
-  const forPass = notices.length > 0 ? { notices } : {};
+  const notices = done.flatMap(({ skipped }) =>
+    skipped === undefined ? [] : maintenanceSkippedNotice({ skipped }),
+  );
+  const forPass = notices.length > 0 ? { notices: noticeTexts(notices) } : {};
   const failure = `maintenance failed for ${errors.length} of ${plainCount(done.length, 'table')}: ${errors.join('; ')}`;
   return {
     result: done.map((fields) => ({ runId, fields, error: fields.error, forPass })),
@@ -267,7 +271,7 @@ const compact = (
     const obstacle = await compactionObstacle(lake, committed?.table ?? table, {
       targetFileBytes: options.target,
     });
-    if (obstacle) context.stderr.write(`warning: ${obstacle}\n`);
+    if (obstacle) context.stderr.write(`warning: ${compactionObstacleNotice({ obstacle }).message}\n`);
 
     const { filesBefore, bytesBefore, filesAfter, bytesAfter, partitions } = counts;
     const text = committed

@@ -3,6 +3,7 @@ import type { TypedOptions } from '../../files/files.ts';
 import { dataExtensions } from '../../files/reader-options.ts';
 import { interruptOn } from '../../platform/duckdb/interrupt.ts';
 import { openDuckDb, quoteName, quoteText } from '../../platform/duckdb/session.ts';
+import type { OnNotice } from '../../shared/notice.ts';
 import { constantOf, parseStatement } from '../query/duckdb-statement.ts';
 import { type LakeEngine, QueryError, type QueryOptions, querySignal } from '../query/engine.ts';
 import { isNode, lower, type Node, text, visit } from '../query/parse-tree/node.ts';
@@ -10,7 +11,7 @@ import { isNode, lower, type Node, text, visit } from '../query/parse-tree/node.
 export type FileReading = {
   readonly workFolder: () => Promise<string>;
   readonly reader: TypedOptions;
-  readonly notice: (text: string) => void;
+  readonly notice: OnNotice;
 };
 
 /**

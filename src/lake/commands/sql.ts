@@ -14,6 +14,7 @@ import type { Config } from '../../platform/config.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { produceOutputFile } from '../../platform/io/output-file.ts';
 import { readTextStream } from '../../platform/io/text-file.ts';
+import { printNotices } from '../../shared/notice.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { isTimeZone } from '../../shared/zones.ts';
 import type { Readers } from '../iceberg/governance.ts';
@@ -151,7 +152,7 @@ const runSql = async (context: CliContext, query: string | undefined, options: O
     const reading = {
       workFolder: () => workFolder(config.LASTRO_HOME),
       reader: { ...readerOptions(options), defaultZone: timeZone },
-      notice: (text: string) => void stderr.write(`${text}\n`),
+      notice: printNotices(stderr),
     };
     const engine =
       engineName === 'duckdb' ? (await import('./sql-files.ts')).withFileReader(opened, reading) : opened;

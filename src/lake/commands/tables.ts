@@ -2,6 +2,7 @@ import { type Command, Option } from 'commander';
 import { type CliContext, write, writeOutput } from '../../platform/cli/context.ts';
 import { effect } from '../../platform/cli/effects.ts';
 import { jsonOption } from '../../platform/cli/json-option.ts';
+import { printNotices } from '../../shared/notice.ts';
 import { listLake } from '../listing.ts';
 import { configuredPolicies } from '../policies/policies.ts';
 import { openCommandLake } from './dependencies.ts';
@@ -30,7 +31,7 @@ export const addTablesCommand = (program: Command, context: CliContext): void =>
       if (views !== undefined) {
         const found = (await lake.catalog.views?.()) ?? [];
         const engine = views === 'athena' ? await commandLake.engine('duckdb') : undefined;
-        const notice = (text: string): void => void context.stderr.write(`${text}\n`);
+        const notice = printNotices(context.stderr);
 
         const statements = [];
         for (const view of found) {

@@ -1,11 +1,13 @@
 import { quoteName } from '../../platform/duckdb/session.ts';
+import type { OnNotice } from '../../shared/notice.ts';
 import { tablesOfView } from '../catalog/views.ts';
 import type { LakeView } from '../iceberg/catalog.ts';
 import type { Lake } from '../iceberg/table.ts';
 import { findTable } from '../iceberg/tables.ts';
 import type { LakeEngine } from '../query/engine.ts';
+import { viewSourceMissingNotice } from './notices.ts';
 
-type Deps = { readonly lake: Lake; readonly engine: LakeEngine; readonly notice: (text: string) => void };
+type Deps = { readonly lake: Lake; readonly engine: LakeEngine; readonly notice: OnNotice };
 
 /** Without SECURITY INVOKER, the view would run with its creator's permissions. Athena always uses the reader's. */
 export const trinoViewSql = ({ name, sql }: LakeView): string =>
@@ -17,7 +19,7 @@ export const athenaViewSql = async ({ lake, engine, notice }: Deps, view: LakeVi
 
   for (const table of tablesOfView(view))
     if (!(await findTable(lake, table))) {
-      notice(`${view.name}: ${table} does not exist yet; print this statement again when it does`);
+      notice(viewSourceMissingNotice({ name: view.name, table }));
       return create(view.sql);
     }
 

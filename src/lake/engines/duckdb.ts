@@ -10,6 +10,7 @@ import {
   quoteName,
   quoteText,
 } from '../../platform/duckdb/session.ts';
+import { distinctNotices } from '../../shared/notice.ts';
 import { readFailure } from '../cache/range-server.ts';
 import type { FileCache } from '../file-cache.ts';
 import type { Lake } from '../iceberg/table.ts';
@@ -174,9 +175,7 @@ const prepare = async (
   const views = await planViews({ lake, connection, guard, snapshots, timeZone, sources }, statement);
   if (onNotices) {
     // Tracing a query takes several modules that `lastro sql` does not need.
-    const { distinctNotices, findHiddenColumns, findMaskNotices } = await import(
-      '../policies/mask-notices.ts'
-    );
+    const { findHiddenColumns, findMaskNotices } = await import('../policies/mask-notices.ts');
     const { findValueNotices } = await import('../policies/value-notices.ts');
     onNotices(
       distinctNotices([

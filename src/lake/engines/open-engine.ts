@@ -4,8 +4,15 @@ import { workFolder } from '../../platform/cli/temp-dir.ts';
 import { openOnce } from '../../platform/concurrency.ts';
 import type { Config } from '../../platform/config.ts';
 import { ExpectedError } from '../../platform/errors.ts';
+import { defineNotice } from '../../shared/notice.ts';
 import type { Lake } from '../iceberg/table.ts';
 import type { LakeEngine } from '../query/engine.ts';
+
+const tokenWithheldNotice = defineNotice({
+  code: 'lake.token_withheld',
+  harmlessBecause: 'The token stays secret, and a Trino that needs it refuses the query.',
+  message: () => 'TRINO_TOKEN is not sent, because TRINO_URL does not use https',
+});
 
 /** TRINO_TOKEN may be set for another tool, so over HTTP it is left out, and the query still runs. */
 const usableToken = (url: string, { TRINO_TOKEN, TRINO_PASSWORD }: Config): string | undefined => {
@@ -13,7 +20,7 @@ const usableToken = (url: string, { TRINO_TOKEN, TRINO_PASSWORD }: Config): stri
     return TRINO_TOKEN;
   }
 
-  process.emitWarning('TRINO_TOKEN is not sent, because TRINO_URL does not use https');
+  process.emitWarning(tokenWithheldNotice().message);
   return undefined;
 };
 

@@ -1,4 +1,3 @@
-import type { QueryNotice } from '../../shared/wording/query-notices.ts';
 import { comparedNames, observeComparisons } from '../lineage/comparisons.ts';
 import { type Relation, UntraceableError } from '../lineage/expressions.ts';
 import { type Origin, originOf } from '../lineage/lineage.ts';
@@ -115,10 +114,6 @@ const noticeOf = ({ table, access }: TableSource, column: string): MaskNotice =>
 
   return { code: 'masked_column', table, column, pseudonym, message };
 };
-
-export const distinctNotices = (notices: readonly QueryNotice[]): QueryNotice[] => [
-  ...new Map(notices.map((notice) => [notice.message, notice])).values(),
-];
 
 /** Returns a notice for each masked or hidden column by which a query joins, groups, filters or counts values. */
 export const findMaskNotices = (

@@ -1,4 +1,5 @@
 /** Personal data that was stored before it had a mask, and what declaring it would do to the tables built from it. */
+import { defineNotice, type Notice } from '../../shared/notice.ts';
 import type { TableFacts } from '../iceberg/governance.ts';
 import type { Policies } from '../iceberg/policy-schema.ts';
 import { masksChange, rememberedMasks } from '../iceberg/remembered-masks.ts';
@@ -66,10 +67,25 @@ export const findUndeclared = async (lake: Lake, policies: Policies): Promise<Un
   });
 };
 
-export const undeclaredText = ({ table, columns, closes, masks }: UndeclaredColumns): string => {
+const personalDataUndeclaredNotice = defineNotice({
+  code: 'lake.personal_data_undeclared',
+  harmlessBecause: 'The columns are already masked for readers.',
+  message: ({
+    table,
+    columns,
+    effects,
+  }: {
+    table: string;
+    columns: readonly string[];
+    effects: readonly string[];
+  }) =>
+    `${table} has personal data in ${columns.join(', ')}, which is masked for readers but not declared; declaring it would ${effects.join(', and ') || 'change no other table'}`,
+});
+
+export const undeclaredNotice = ({ table, columns, closes, masks }: UndeclaredColumns): Notice => {
   const effects = [
     ...closes.map((closed) => `close ${closed.table} (${closed.why})`),
     ...(masks.length > 0 ? [`mask ${masks.join(', ')}`] : []),
   ];
-  return `${table} has personal data in ${columns.join(', ')}, which is masked for readers but not declared; declaring it would ${effects.join(', and ') || 'change no other table'}`;
+  return personalDataUndeclaredNotice({ table, columns, effects });
 };

@@ -1,4 +1,5 @@
 import { ExpectedError } from '../../platform/errors.ts';
+import { defineNotice } from '../../shared/notice.ts';
 import { formatTableName, isLakeTable, parseTableName } from '../iceberg/catalog.ts';
 import {
   declaredPersonal,
@@ -73,6 +74,13 @@ export const ensureTable = async (
   return owner === undefined ? table : claimTable(lake, table, { owner, readers, adopts });
 };
 
+const orderListReplacedNotice = defineNotice({
+  code: 'lake.order_list_replaced',
+  harmlessBecause: 'The list is only a copy of the orders, which stay in the desk.',
+  message: ({ name }: { name: string }) =>
+    `your table replaces the desk's list of orders, ${name}. The orders stay; see docs/data/bi.md`,
+});
+
 const create = async (lake: Lake, name: string, definition: TableDefinition): Promise<Table> => {
   const { owner } = definition;
   if (owner !== undefined) {
@@ -84,9 +92,7 @@ const create = async (lake: Lake, name: string, definition: TableDefinition): Pr
 
   if (name === orderListTable && (await findTable(lake, name))) {
     await lake.orderList?.remove();
-    process.emitWarning(
-      `your table replaces the desk's list of orders, ${name}. The orders stay; see docs/data/bi.md`,
-    );
+    process.emitWarning(orderListReplacedNotice({ name }).message);
   }
 
   const properties = { ...definition.properties, [ownerProperty]: owner ?? '' };

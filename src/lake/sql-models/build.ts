@@ -128,8 +128,8 @@ const compute = async (
 
     const scope = await checkScope(model, result, { table: found, part, stale: tracking?.stale });
     const rows = await checkResult(model, result, part, scope);
-    for (const text of unknownDeclassified(model, result.columns)) {
-      deps.notice?.(text);
+    for (const notice of unknownDeclassified(model, result.columns)) {
+      deps.notice?.(notice);
     }
 
     const owned = held.move();

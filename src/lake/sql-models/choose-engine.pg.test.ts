@@ -1,8 +1,10 @@
 // @module-tag slow
+
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type PipelineFixture, pipelineFixture } from '../../../test/services/builders/pipelines.ts';
 import { openTransforms } from '../../../test/services/builders/transforms.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
+import type { Notice } from '../../shared/notice.ts';
 import { planTransforms } from '../../transforms/plan.ts';
 import { listTransforms } from '../../transforms/status.ts';
 import { listText, planText } from '../../transforms/text.ts';
@@ -60,7 +62,7 @@ const onFailingCluster = async (
   const deps = {
     ...fixture.deps,
     lake: { ...fixture.lake, cluster },
-    notice: (text: string) => notices.push(text),
+    notice: ({ message }: Notice) => notices.push(message),
   };
   return { ...(await openTransforms({ deps }, files)), notices, inserts, probe };
 };

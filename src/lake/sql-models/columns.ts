@@ -1,10 +1,12 @@
 import { quoteName } from '../../platform/duckdb/session.ts';
+import type { Notice } from '../../shared/notice.ts';
 import { currentSchema } from '../iceberg/metadata.ts';
 import type { SchemaChange } from '../iceberg/schema/evolution.ts';
 import { isPartitionSource, isSameType } from '../iceberg/schema/replace-columns.ts';
 import type { Column, Field } from '../iceberg/schema/schema.ts';
 import type { Table } from '../iceberg/table.ts';
 import type { SqlModel } from '../model-registry/model.ts';
+import { inexactColumnsNotice } from './notices.ts';
 import type { ModelColumn, ModelResult } from './result.ts';
 
 /**
@@ -59,12 +61,12 @@ export const floatingPointNotice = (
   { label, sql }: Pick<SqlModel, 'label' | 'sql'>,
   columns: readonly Column[],
   table: Table | null,
-): string | undefined => {
+): Notice | undefined => {
   const doublesIn = (all: readonly (Column | Field)[]): string[] =>
     all.filter(({ type }) => type === 'double').map(({ name }) => name);
   const before = table ? doublesIn(currentSchema(table.metadata).fields) : [];
   const gained = doublesIn(columns).filter((name) => !before.includes(name));
 
   if (gained.length === 0 || !division.test(sql)) return undefined;
-  return `${label} stores ${gained.join(', ')} in floating point; for exact amounts, write * 0.01 for / 100, or cast to DECIMAL(18, 2). A rate or ratio needs no change`;
+  return inexactColumnsNotice({ label, gained });
 };

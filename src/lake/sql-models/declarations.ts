@@ -1,5 +1,6 @@
 import { localUser } from '../../platform/cli/local-user.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
+import type { Notice } from '../../shared/notice.ts';
 import type { CommitDeps } from '../commit.ts';
 import type { Table } from '../iceberg/table.ts';
 import { setProperties } from '../iceberg/tables.ts';
@@ -10,6 +11,7 @@ import {
 } from '../lineage/declassification.ts';
 import type { SqlModel } from '../model-registry/model.ts';
 import { declarePersonal } from '../privacy/ownership.ts';
+import { declassifiedColumnMissingNotice, formerCommentNotice } from './notices.ts';
 import type { ModelDeps } from './result.ts';
 
 /** What a model's definition says about the protection of its table. */
@@ -61,10 +63,7 @@ export const withoutFormerComments = (
   }
 
   for (const column of former) {
-    notice?.(
-      `${model.label}: \`-- declassify ${column}:\` was not in force when this file was last built, so ${column} keeps its mask. ` +
-        'Reword the line if it is a comment: the next edit of the file lifts the mask.',
-    );
+    notice?.(formerCommentNotice({ label: model.label, column }));
   }
   return { ...model, declassifiedColumns: recorded };
 };
@@ -73,10 +72,7 @@ export const withoutFormerComments = (
 export const unknownDeclassified = (
   { label, declassifiedColumns = {} }: SqlModel,
   columns: readonly { readonly name: string }[],
-): string[] =>
+): Notice[] =>
   Object.keys(declassifiedColumns)
     .filter((column) => !columns.some(({ name }) => name.toLowerCase() === column))
-    .map(
-      (column) =>
-        `${label}: \`-- declassify ${column}:\` has no effect, because the result has no such column`,
-    );
+    .map((column) => declassifiedColumnMissingNotice({ label, column }));

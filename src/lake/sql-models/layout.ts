@@ -1,4 +1,5 @@
 /** Keeps a SQL model's table partitioned and sorted as the model declares. */
+import type { Notice } from '../../shared/notice.ts';
 import { hasHiveManifests } from '../catalog/hive-manifests.ts';
 import { currentSchema, defaultSortOrder, defaultSpec } from '../iceberg/metadata.ts';
 import type { Layout, SchemaChange } from '../iceberg/schema/evolution.ts';
@@ -6,6 +7,7 @@ import type { Column } from '../iceberg/schema/schema.ts';
 import type { Table } from '../iceberg/table.ts';
 import type { SqlModel } from '../model-registry/model.ts';
 import { changedColumns } from './columns.ts';
+import { manifestsMovedNotice } from './notices.ts';
 import { isPartitioned } from './partitions.ts';
 
 export const declaredLayout = ({ incremental, key }: SqlModel): Layout => ({
@@ -43,7 +45,7 @@ export const changedShape = (model: SqlModel, columns: readonly Column[], table:
     : [];
 
 /** Returns the notice for a table whose Hive manifests move when it gets the model's layout. */
-export const movedManifestsNotice = (model: SqlModel, table: Table): string | undefined =>
+export const movedManifestsNotice = (model: SqlModel, table: Table): Notice | undefined =>
   hasHiveManifests(table) && hasOtherPartitions(model, table)
-    ? `${model.table} gets other partitions, so its Hive manifests move. Drop its external table, and create it again with the statement of \`lastro table hive ${model.table}\``
+    ? manifestsMovedNotice({ table: model.table })
     : undefined;

@@ -8,6 +8,7 @@ import { recordBuild, type Staleness } from '../model-registry/staleness.ts';
 import { completeAwaitedBuilds } from '../privacy/erasure/awaited-builds.ts';
 import { type Build, buildModel, type Comparison } from './build.ts';
 import { loadSources } from './incremental/sources.ts';
+import { rebuiltOnceNotice } from './notices.ts';
 import type { PartitionReport } from './partitions.ts';
 import type { ModelDeps } from './result.ts';
 
@@ -55,7 +56,8 @@ export const refreshModel = async (
   model: SqlModel,
   { stale, onChange, inCommit, ...request }: RefreshRequest,
 ): Promise<Refreshed> => {
-  if (stale.correction) deps.notice?.(`${model.label} is rebuilt once: ${stale.correction}`);
+  if (stale.correction)
+    deps.notice?.(rebuiltOnceNotice({ label: model.label, correction: stale.correction }));
 
   // The sources are loaded before they are read, so a commit during the build counts as a change for the next one.
   const sources = isTracked(model) ? await loadSources(deps, model) : undefined;

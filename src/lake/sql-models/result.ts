@@ -1,4 +1,5 @@
 import type { Pool } from 'pg';
+import type { OnNotice } from '../../shared/notice.ts';
 import type { DataFile, PartitionValue } from '../iceberg/manifests/data-file.ts';
 import type { Predicate } from '../iceberg/scan/predicate.ts';
 import type { ScanPlan } from '../iceberg/scan/scan.ts';
@@ -17,7 +18,7 @@ export type ModelDeps = RewriteDeps & {
    */
   readonly queryEngine?: (() => Promise<LakeEngine>) | undefined;
   /** Receives the reason why a model does not run on the configured engine. */
-  readonly notice?: ((message: string) => void) | undefined;
+  readonly notice?: OnNotice | undefined;
 };
 
 export type ModelColumn = { readonly name: string; readonly type: PrimitiveType };

@@ -9,6 +9,12 @@ import { parseStatement } from '../query/duckdb-statement.ts';
 import { QueryError } from '../query/engine.ts';
 import { describeAsWritten } from './as-written.ts';
 import { type Choice, chooseEngine, describePlacement, type Preparation } from './choose-engine.ts';
+import {
+  athenaLiteralNotice,
+  engineChosenNotice,
+  evaluatedOnDuckdbNotice,
+  ranUntranslatedNotice,
+} from './notices.ts';
 import { modelSql, runOnCluster } from './on-cluster.ts';
 import { describeOnDuckDb, runOnDuckDb } from './on-duckdb.ts';
 import { decimalRuleOf, type OtherEngine } from './other-engine.ts';
@@ -135,9 +141,7 @@ const runAsWritten = async (
   if (other.name === 'athena' && model.dialect === 'portable' && !rejection) {
     const { tree } = await parseStatement(deps.session.connection, model.sql, { localFiles: true });
     if (hasDecimalLiteral(tree)) {
-      deps.notice?.(
-        `${model.label}: Athena reads a literal such as 1.15 as a double; cast it to DECIMAL, or remove the model's dialect`,
-      );
+      deps.notice?.(athenaLiteralNotice({ label: model.label }));
     }
   }
 
@@ -154,9 +158,7 @@ const runAsWritten = async (
   });
 
   if (rejection && model.dialect === undefined) {
-    deps.notice?.(
-      `${model.label} ran untranslated, since only ${other.name} accepts it, so 7 / 2 is 3; declare the dialect trino to confirm`,
-    );
+    deps.notice?.(ranUntranslatedNotice({ label: model.label, name: other.name }));
   }
   return result;
 };
@@ -177,7 +179,11 @@ const runnerOf = (
 };
 
 /** What the user is told before a way is tried. `previous` is the failure that led to it. */
-const noticeOf = ({ other, reason }: Choice, { way, risk }: Way, previous?: Error): string | undefined => {
+const placementText = (
+  { other, reason }: Choice,
+  { way, risk }: Way,
+  previous?: Error,
+): string | undefined => {
   const cause = previous?.message ?? reason;
   if (way === 'duckdb') return cause && describePlacement({ engine: 'duckdb', reason: cause });
   if (!risk) return undefined;
@@ -207,8 +213,8 @@ export const followWays = async <T>(
     const isWrittenFallback = other && way.way === 'as-written' && way.after;
     if (isWrittenFallback && (await describeAsWritten(deps, model, other)).obstacle) continue;
 
-    const notice = noticeOf(choice, way, previous);
-    if (notice) deps.notice?.(`${model.label} ${notice}`);
+    const placement = placementText(choice, way, previous);
+    if (placement) deps.notice?.(engineChosenNotice({ label: model.label, placement }));
 
     try {
       return await build(runnerOf(deps, model, choice, way), other ? way.way : 'duckdb');
@@ -258,7 +264,7 @@ export const selectOnCluster = async (
     return `SELECT * EXCLUDE (${order}) FROM ${await result.local()} ORDER BY ${order}`;
   } catch (error) {
     if (error instanceof TranslationFailure)
-      deps.notice?.(`${label} is evaluated on DuckDB: ${error.message}`);
+      deps.notice?.(evaluatedOnDuckdbNotice({ label, cause: error.message }));
     else if (!(error instanceof ModelError || error instanceof QueryError)) throw error;
     return undefined;
   }

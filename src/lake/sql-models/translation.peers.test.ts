@@ -67,7 +67,11 @@ const start = async (version: TrinoVersion): Promise<void> => {
     publish: async () => {},
     engine: async () => engine,
   };
-  deps = { ...fixture.deps, lake: { ...fixture.lake, cluster }, notice: (text) => notices.push(text) };
+  deps = {
+    ...fixture.deps,
+    lake: { ...fixture.lake, cluster },
+    notice: ({ message }) => notices.push(message),
+  };
   const decimalRule = await decimalRuleOf(cluster);
   engines = { connection, engine, zone: 'UTC', decimalRule };
 };

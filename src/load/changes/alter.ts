@@ -16,6 +16,7 @@ import {
 } from '../../lake/lake.ts';
 import { columnName } from '../../platform/columns/names.ts';
 import { ExpectedError } from '../../platform/errors.ts';
+import { defineNotice, type Notice, type NoticeText, noticeTexts } from '../../shared/notice.ts';
 import { completed, statedConventions } from '../inputs/learn.ts';
 import { findColumn, zoneIn } from '../inputs/schema.ts';
 import { recordedFiles } from '../journal.ts';
@@ -58,7 +59,7 @@ export type Altered = {
   readonly columns: readonly NamedColumn[];
   readonly rewrittenRows: number;
   /** Absent if there are none. */
-  readonly notices?: readonly string[];
+  readonly notices?: readonly NoticeText[];
 };
 
 /**
@@ -132,12 +133,19 @@ const restated = (recipe: Recipe, { reader }: AlterRequest): Recipe => {
   return { ...recipe, ...completed(forAll, recipe), columns: Object.fromEntries(columns) };
 };
 
+const inferredTypeNotAppliedNotice = defineNotice({
+  code: 'load.inferred_type_not_applied',
+  harmlessBecause: 'The column keeps its type and its values.',
+  message: ({ name, current, type }: { name: string; current: string; type: string }) =>
+    `${name} stays ${current}, because the recipe's ${type} is only inferred; to convert the column, remove its \`widens: true\` from the recipe`,
+});
+
 /** Returns the recipe that the request gives the table, and a notice for each of its types that is not applied. */
 const requestedRecipe = (
   table: Table,
   stored: Recipe,
   request: AlterRequest,
-): { recipe: Recipe; notices: string[] } => {
+): { recipe: Recipe; notices: Notice[] } => {
   const given = request.recipe;
   if (!given) {
     return { recipe: restated(stored, request), notices: [] };
@@ -156,10 +164,7 @@ const requestedRecipe = (
     recipe: restated({ ...replaced, columns }, request),
     notices: differing
       .filter((column) => !isApplied(column) && !optionFor(request.reader.types, column.name))
-      .map(
-        ({ name, type, stored: current }) =>
-          `${name} stays ${current}, because the recipe's ${type} is only inferred; to convert the column, remove its \`widens: true\` from the recipe`,
-      ),
+      .map(({ name, type, stored: current }) => inferredTypeNotAppliedNotice({ name, current, type })),
   };
 };
 
@@ -243,6 +248,6 @@ export const alterTable = (deps: LoadDeps, request: AlterRequest): Promise<Alter
       table: request.table,
       columns: columnsOf(table),
       rewrittenRows: (files ?? []).reduce((sum, { records }) => sum + records, 0),
-      ...(notices.length > 0 && { notices }),
+      ...(notices.length > 0 && { notices: noticeTexts(notices) }),
     };
   });

@@ -182,8 +182,9 @@ export const loadCommand = async (
     const statesReading = Object.values(request.reader ?? {}).some((value) => value !== undefined);
     const hasUnusedOptions = statesReading && files.length === 0 && alreadyLoaded.length > 0;
 
+    const fields = { ...summary, files: files.map(({ unusualColumns: _, ...file }) => file) };
     return {
-      result: { runId, fields: summary, incomplete: heldBack.map(heldBackText) },
+      result: { runId, fields, incomplete: heldBack.map(heldBackText) },
       text: summaryText(summary) + (hasUnusedOptions ? `\n${readAgainAdvice(summary)}` : ''),
     };
   });

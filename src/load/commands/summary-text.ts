@@ -36,7 +36,7 @@ const columnsTable = ({ columns, files, changedColumns, runId }: LoadSummary): s
   const rows = columns.flatMap(({ name, type }) => {
     const found = files.flatMap((file) => file.columns.filter((column) => column.name === name));
     const notes = [...new Set(found.map(({ note }) => note).filter(Boolean))];
-    const isRoutine = notes.every((note) => /^(decimal comma|day first)(, years [\d to]+)?$/.test(note));
+    const isRoutine = !files.some(({ unusualColumns }) => unusualColumns.includes(name));
     if (runId !== null && isRoutine && !changedColumns.includes(name)) return [];
 
     return {

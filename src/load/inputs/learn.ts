@@ -4,10 +4,12 @@
 
 import { type Column, type InspectOptions, optionFor, type PerColumn } from '../../files/files.ts';
 import { titleKey } from '../../platform/columns/names.ts';
+import type { Notice } from '../../shared/notice.ts';
 import { nameIn } from '../recipe/follow.ts';
 import { withOptions } from '../recipe/options.ts';
 import { columnIn, orderedRecipe, type Recipe, type RecipeColumn } from '../recipe/recipe.ts';
 import type { Input } from './input.ts';
+import { conventionOverruledNotice, percentFormatChangedNotice } from './notices.ts';
 import type { Schema } from './schema.ts';
 
 type Conventions = Pick<RecipeColumn, 'decimal' | 'dateOrder' | 'timeZone'>;
@@ -55,13 +57,6 @@ export const keepsConvention = (recipe: Recipe, stated: InspectOptions, key: key
     }),
   );
 
-/**
- * Builds the notice for a column that gained or lost its % sign. Such a file loads only with `--type`. The
- * recipe then records the new format, so later files need no option.
- */
-const scaleNotice = (name: string, percent: boolean | undefined): string =>
-  `${name} has ${percent ? 'a' : 'no'} % sign, unlike earlier files, and was loaded because of --type: 12% is stored as 0.12, and 12 as 12`;
-
 const hasConventions = (recipe: Recipe): boolean =>
   [recipe, ...Object.values(recipe.columns)].some(({ decimal, dateOrder }) => decimal ?? dateOrder);
 
@@ -90,7 +85,7 @@ export const learnFrom = (
   recipe: Recipe,
   input: Input,
   stated: InspectOptions,
-  notices: Set<string>,
+  notices: Notice[],
 ): Recipe => {
   const text = 'text' in input ? input.text : undefined;
   const { separator, headerLine, sheet, sheets = [] } = text?.assumptions ?? {};
@@ -103,15 +98,13 @@ export const learnFrom = (
     const named = statedConventions(stated, title, name);
     const known = completed(columnIn(recipe, name) ?? {}, recipe);
     for (const key of differences(known, completed(named, forAll)))
-      notices.add(
-        `${flags[key]} applies to this load only; the recipe keeps ${known[key]}. See lastro table alter`,
-      );
+      notices.push(conventionOverruledNotice({ flag: flags[key], kept: known[key] }));
     const written = origin || isHeadless ? undefined : stated.columns ? text?.titles?.[at] : title;
     const isOdd = differences(known, completed(completed(named, forAll), proved)).some(
       (key) => key !== 'timeZone',
     );
     const percent = column?.percent ?? known.percent;
-    if (percent !== (known.percent ?? percent)) notices.add(scaleNotice(name, percent));
+    if (percent !== (known.percent ?? percent)) notices.push(percentFormatChangedNotice({ name, percent }));
     return { name, written, found: completed(named, proved), isOdd, percent };
   });
   const isFirst = !hasConventions(recipe);

@@ -6,6 +6,7 @@ import { columnIn, type Recipe } from '../recipe/recipe.ts';
 import { recordedName } from '../sources/files.ts';
 import type { Work } from '../work.ts';
 import { describeInput, type SourceFile } from './input.ts';
+import { columnFromFoldersNotice, foldersNotStoredNotice } from './notices.ts';
 import { findColumn } from './schema.ts';
 
 /** Whether a file may be the one at another path: no folder that gives it a column has another value there. */
@@ -58,14 +59,12 @@ export const withPartitions = async (work: Work, files: readonly DataFile[]): Pr
       const own = await ownColumnsOf(work, file);
       for (const { name } of group.filter((each) => !findColumn(own, each.name))) {
         columns[name] = { ...columnIn(recipe, name), from: 'name' };
-        notices.push(`the column ${name} comes from the folders' names`);
+        notices.push(columnFromFoldersNotice({ name }));
       }
     }
   } else if (request.partitions === undefined) {
     for (const { name } of candidates.filter((each) => !columnIn(recipe, nameIn(recipe, each.name))))
-      notices.push(
-        `${request.table} has no column for the folders ${name}=…, so equal files in them count as one; --partitions adds it, as null in earlier rows`,
-      );
+      notices.push(foldersNotStoredNotice({ table: request.table, name }));
   }
   return { ...recipe, columns };
 };

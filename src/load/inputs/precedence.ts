@@ -18,6 +18,7 @@ import { isListedBy, recordedName } from '../sources/files.ts';
 import type { Work } from '../work.ts';
 import { isCorrected } from './corrections.ts';
 import type { SourceFile } from './input.ts';
+import { filesNotReappliedNotice, precedenceStoredNotice, removedLineStaysNotice } from './notices.ts';
 import { compareReading } from './read-as.ts';
 import { type Repeated, splitRepeated } from './repeated.ts';
 
@@ -78,11 +79,9 @@ const mustApplyAll = async (
   const reason = hasCorrection ? `that could undo other changes to ${request.table}` : 'no file is new';
   const remedy = `the unchanged files were not applied again, because ${reason}. To apply them anyway, add --force`;
   if (edited) {
-    notices.push(`if a line was removed from ${edited.name}, its row stays: ${remedy}`);
+    notices.push(removedLineStaysNotice({ name: edited.name, remedy }));
   } else if (reading === 'different') {
-    notices.push(
-      `some files were loaded with another key, other options, other types or other added columns, and their rows stay as they are: ${remedy}`,
-    );
+    notices.push(filesNotReappliedNotice({ remedy }));
   }
   return false;
 };
@@ -177,5 +176,5 @@ export const rememberPrecedence = async ({ deps, request, target, notices }: Wor
   }
 
   await setProperties(deps.lake, table, { [precedenceProperty]: precedence });
-  notices.push(`${table} remembers --precedence ${precedence}`);
+  notices.push(precedenceStoredNotice({ table, precedence }));
 };

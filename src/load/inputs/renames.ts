@@ -2,9 +2,11 @@
 
 import { columnName, titleKey } from '../../platform/columns/names.ts';
 import { ExpectedError } from '../../platform/errors.ts';
+import type { Notice } from '../../shared/notice.ts';
 import { namerOf } from '../recipe/follow.ts';
 import type { LoadRequest } from '../request.ts';
 import type { Target } from '../work.ts';
+import { columnKeepsNameNotice } from './notices.ts';
 import { findColumn } from './schema.ts';
 
 type Namer = (titles: readonly string[]) => string[];
@@ -69,10 +71,7 @@ export const withRenames =
     return names;
   };
 
-export const renameNotices = (request: LoadRequest, target: Target): string[] =>
+export const renameNotices = (request: LoadRequest, target: Target): Notice[] =>
   planRenames(request, target)
     .filter(({ newest, column }) => titleKey(newest) !== titleKey(column))
-    .map(
-      ({ newest, column }) =>
-        `the column ${column} keeps its name; to change it: lastro table alter ${request.table} --rename ${column}=${newest}`,
-    );
+    .map(({ newest, column }) => columnKeepsNameNotice({ column, table: request.table, newest }));

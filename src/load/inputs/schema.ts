@@ -2,11 +2,18 @@ import { checkColumnOptions, commonType, type InspectOptions, optionFor } from '
 import type { PrimitiveType } from '../../lake/lake.ts';
 import { titleKey } from '../../platform/columns/names.ts';
 import { ExpectedError } from '../../platform/errors.ts';
+import { distinctNotices, type Notice } from '../../shared/notice.ts';
 import { readableType } from '../recipe/follow.ts';
 import { columnIn, type NamedColumn, type Recipe } from '../recipe/recipe.ts';
 import type { LoadRequest } from '../request.ts';
 import type { Target } from '../work.ts';
 import type { Input, InputColumn } from './input.ts';
+import {
+  emptyColumnStaysTextNotice,
+  recipeColumnsUnusedNotice,
+  typeKeptNotice,
+  typeWidenedNotice,
+} from './notices.ts';
 
 /** The table's columns after a load, and which of them identify a row. */
 export type Schema = {
@@ -17,7 +24,7 @@ export type Schema = {
   readonly empty: ReadonlySet<string>;
   /** The columns whose types were set explicitly rather than inferred, and so do not widen. */
   readonly stated: ReadonlySet<string>;
-  readonly notices: readonly string[];
+  readonly notices: readonly Notice[];
 };
 
 const listed = (names: readonly string[]): string =>
@@ -95,16 +102,14 @@ const keptTypeNotice = (
   file: string,
   before: Planned,
   { needs, empty }: InputColumn,
-): string | undefined => {
+): Notice | undefined => {
   const { name, type } = before;
   if (needs === 'string')
     throw new ExpectedError(
       `${file}: ${name} has codes that ${type} would change, such as those with leading zeros; pass --evolve to make it text, or --type ${name}=${type} if they are numbers`,
     );
-  if (needs) return `${name} stays ${type}; --evolve widens it to ${needs}`;
-  return before.empty && !empty
-    ? `${name} had no values, and stays text; to give it a type: lastro table alter ${table} --type ${name}=TYPE`
-    : undefined;
+  if (needs) return typeKeptNotice({ name, type, needs });
+  return before.empty && !empty ? emptyColumnStaysTextNotice({ name, table }) : undefined;
 };
 
 const merged = (before: Planned, { type, empty }: InputColumn, held: PrimitiveType | undefined): Planned => {
@@ -136,7 +141,7 @@ const keyOf = (request: LoadRequest, columns: readonly NamedColumn[], inputs: re
 export const planSchema = (request: LoadRequest, target: Target, inputs: readonly Input[]): Schema => {
   const existing = target.columns;
   const columns = existingColumns(request, target);
-  const notices = new Set<string>();
+  const notices: Notice[] = [];
   for (const input of inputs) {
     const { name: file } = input.file;
     const matches = matchColumns(columns, input);
@@ -158,7 +163,7 @@ export const planSchema = (request: LoadRequest, target: Target, inputs: readonl
       const position = match ? columns.indexOf(match) : -1;
       const [before, held] = [columns[position], existing[position]?.type];
       const kept = before && held && target.keepsTypes && keptTypeNotice(request.table, file, before, column);
-      if (kept) notices.add(kept);
+      if (kept) notices.push(kept);
       if (before) columns[position] = merged(before, column, held);
       else
         columns.push({
@@ -175,10 +180,9 @@ export const planSchema = (request: LoadRequest, target: Target, inputs: readonl
     ...inputs.flatMap((input) => input.columns.map(({ title }) => title)),
   ]);
   for (const [at, { name, type }] of existing.entries())
-    if (columns[at]?.type !== type)
-      notices.add(`the column ${name} changes from ${type} to ${columns[at]?.type}`);
+    if (columns[at]?.type !== type) notices.push(typeWidenedNotice({ name, type, to: columns[at]?.type }));
   const unused = Object.keys(target.recipe.columns).filter((name) => !names.includes(name));
-  if (unused.length > 0) notices.add(`no file has the recipe's columns ${listed(unused)}`);
+  if (unused.length > 0) notices.push(recipeColumnsUnusedNotice({ unused: listed(unused) }));
   const plain = columns.map(({ name, type }) => ({ name, type }));
   const namesOf = (test: (column: Planned) => boolean | undefined): Set<string> =>
     new Set(columns.filter(test).map(({ name }) => name));
@@ -188,6 +192,6 @@ export const planSchema = (request: LoadRequest, target: Target, inputs: readonl
     key: keyOf(request, plain, inputs),
     empty: namesOf(({ empty }) => empty),
     stated: namesOf(({ stated }) => stated),
-    notices: [...notices],
+    notices: distinctNotices(notices),
   };
 };

@@ -4,6 +4,7 @@ import { type DataFile, type InspectOptions, openTable } from '../../files/files
 import { flagOf, rememberedKeys } from '../../files/reader-options.ts';
 import { titleKey } from '../../platform/columns/names.ts';
 import { hasWord } from '../../platform/columns/vocabulary.ts';
+import { defineNotice, type Notice } from '../../shared/notice.ts';
 import type { Recipe } from './recipe.ts';
 
 /** The name of the sheet to read. The recipe's is required only if it was stated and there is a choice. */
@@ -68,19 +69,28 @@ export const withOptions = (
   };
 };
 
+const optionOverruledNotice = defineNotice({
+  code: 'load.option_overruled',
+  harmlessBecause: "The load follows the user's option, and the recipe is unchanged.",
+  message: ({ flag, kept }: { flag: string; kept: string | number | boolean | undefined }) =>
+    `${flag} applies to this load only; the recipe keeps ${kept}. See lastro table alter --recipe`,
+});
+
+const recipeFollowedNotice = defineNotice({
+  code: 'load.recipe_followed',
+  harmlessBecause: "The file is read as the table's earlier files were.",
+  message: ({ flags }: { flags: readonly string[] }) =>
+    `the table's recipe has ${flags.join(' ')}; see lastro table recipe`,
+});
+
 /** Names the options that a load takes from the recipe, and those that it overrules. */
-export const followedNotices = (recipe: Recipe, stated: InspectOptions): string[] => {
+export const followedNotices = (recipe: Recipe, stated: InspectOptions): Notice[] => {
   const flags = rememberedKeys
     .filter((key) => recipe[key] && stated[key] === undefined)
     .map((key) => (recipe[key] === true ? flagOf(key) : `${flagOf(key)} ${recipe[key]}`));
   const overruled = rememberedKeys
     .filter((key) => recipe[key] && (stated[key] ?? recipe[key]) !== recipe[key])
-    .map(
-      (key) =>
-        `${flagOf(key)} applies to this load only; the recipe keeps ${recipe[key]}. See lastro table alter --recipe`,
-    );
+    .map((key) => optionOverruledNotice({ flag: flagOf(key), kept: recipe[key] }));
 
-  return flags.length > 0
-    ? [`the table's recipe has ${flags.join(' ')}; see lastro table recipe`, ...overruled]
-    : overruled;
+  return flags.length > 0 ? [recipeFollowedNotice({ flags }), ...overruled] : overruled;
 };

@@ -1,40 +1,46 @@
-import { deletionAfter, readAgainText } from '../../lake/lake.ts';
-import type { SourceFile } from '../inputs/input.ts';
-import { isSamePartition } from '../inputs/partitions.ts';
-import type { LoadedFile } from '../journal.ts';
-import { recordedName } from '../sources/files.ts';
-import type { Work } from '../work.ts';
-import { type Replacement, supersededFiles } from './select.ts';
+import { defineNotice } from '../../shared/notice.ts';
+import { plainCount } from '../../shared/wording/counted.ts';
 
-/** Warns if reloading a file, or loading a new version of it, may bring back rows that were deleted from the table. */
-export const readAgainNotices = async (
-  work: Work,
-  {
-    fresh,
-    replacement,
-  }: { readonly fresh: readonly SourceFile[]; readonly replacement: Replacement | undefined },
-  unrelatedDeletions: readonly string[] = [],
-): Promise<string[]> => {
-  const { deps, request, target } = work;
-  const superseded = new Set(supersededFiles(work, replacement));
-  const byContent = Map.groupBy(fresh, ({ fingerprint }) => fingerprint);
-  const paths = new Set(fresh.map(({ name }) => recordedName(name)));
+export const replacedFileSkippedNotice = defineNotice({
+  code: 'load.replaced_file_skipped',
+  harmlessBecause: 'The user replaced this content, and the table keeps the replacement.',
+  message: ({
+    name,
+    replacedContent,
+    replaceBy,
+  }: {
+    name: string;
+    replacedContent: string;
+    replaceBy: readonly string[] | undefined;
+  }) =>
+    `${name} is skipped: it has ${replacedContent}. To bring its rows back, name it${replaceBy ? ' and the other files of its day or partition' : ''}, with --force`,
+});
 
-  const isReadAgain = (old: LoadedFile): boolean => {
-    if (byContent.get(old.fingerprint)?.some((file) => isSamePartition(file, old.name))) return true;
-    return replacement ? superseded.has(old) : paths.has(old.name) && Boolean(request.replace || request.key);
-  };
-  // If a path was loaded several times, keep only its latest run.
-  const again = new Map(target.loaded.filter(isReadAgain).map(({ name, runId }) => [name, runId]));
-  if (again.size === 0) return [];
+export const replacedContentRestoredNotice = defineNotice({
+  code: 'load.replaced_content_restored',
+  harmlessBecause: 'The user asked to replace the rows with this file, and a rollback undoes the load.',
+  message: ({ name, replacedContent }: { name: string; replacedContent: string }) =>
+    `${name} brings back ${replacedContent}`,
+});
 
-  const deletion = await deletionAfter(deps.pool, request.table, [...again.values()], unrelatedDeletions);
-  if (!deletion) return [];
+export const missingFileKeptNotice = defineNotice({
+  code: 'load.missing_file_kept',
+  harmlessBecause: 'No row is removed because a file is absent.',
+  message: ({ values, files, missing }: { values: string; files: number; missing: string | undefined }) =>
+    `${values} keeps the rows of ${plainCount(files, 'file')} that the input lacks (${missing}). To remove them, load only the files of that value, with --replace-by and --force`,
+});
 
-  // With --replace-by, the earlier files may no longer exist, so the notice lists the new files instead.
-  const successors =
-    replacement?.groups.flatMap(({ files, loaded }) => (loaded.length > 0 ? files : [])) ?? [];
-  return [
-    readAgainText(successors.length > 0 ? successors.map(({ name }) => name) : [...again.keys()], deletion),
-  ];
-};
+export const removedGroupKeptNotice = defineNotice({
+  code: 'load.removed_group_kept',
+  harmlessBecause: 'No row is removed because a file is absent.',
+  message: ({ shown, table }: { shown: string; table: string }) =>
+    `the input no longer has the files of ${shown}. Their rows stay, unless you remove them with lastro table delete ${table} --where`,
+});
+
+export const fileAddedToGroupNotice = defineNotice({
+  code: 'load.file_added_to_group',
+  harmlessBecause:
+    'The group has exactly the rows of the files that the input has for it, and a rollback undoes the load.',
+  message: ({ values, oldName, addedName }: { values: string; oldName: string; addedName: string }) =>
+    `${values} has the rows of both ${oldName} and ${addedName}. If one corrects the other, load only the right one with --replace-by and --force`,
+});

@@ -10,6 +10,7 @@ import { type LoadedFile, pathsOf } from '../journal.ts';
 import type { LoadRequest } from '../request.ts';
 import { isListedBy, recordedName } from '../sources/files.ts';
 import type { Work } from '../work.ts';
+import { replacedContentRestoredNotice, replacedFileSkippedNotice } from './notices.ts';
 
 /**
  * Whether `path` is in a folder, or matches a glob, that the request loads. For example, `in/a.csv` is in the listing
@@ -68,7 +69,7 @@ export const withoutOutdated = <File extends SourceFile>(
     if (replaced?.isReplacedByChoice && !isOverwritten && !isDemanded) {
       skipped.push({ name: file.name, runId: replaced.runId });
       notices.push(
-        `${file.name} is skipped: it has ${replacedContent}. To bring its rows back, name it${request.replaceBy ? ' and the other files of its day or partition' : ''}, with --force`,
+        replacedFileSkippedNotice({ name: file.name, replacedContent, replaceBy: request.replaceBy }),
       );
       continue;
     }
@@ -79,7 +80,8 @@ export const withoutOutdated = <File extends SourceFile>(
       if (replaced) throw inDoubt(file, replacedContent);
     }
 
-    if (request.replaceBy && replaced) notices.push(`${file.name} brings back ${replacedContent}`);
+    if (request.replaceBy && replaced)
+      notices.push(replacedContentRestoredNotice({ name: file.name, replacedContent }));
     current.push(file);
   }
   return { current, skipped };

@@ -3,7 +3,7 @@
 
 import { basename } from 'node:path';
 import { ExpectedError } from '../../platform/errors.ts';
-import { plainCount } from '../../shared/wording/counted.ts';
+import type { Notice } from '../../shared/notice.ts';
 import type { SourceFile } from '../inputs/input.ts';
 import { type Repeated, splitRepeated } from '../inputs/repeated.ts';
 import { findColumn } from '../inputs/schema.ts';
@@ -13,6 +13,7 @@ import { recordedName } from '../sources/files.ts';
 import type { Work } from '../work.ts';
 import { fileValues, loadedValues, pickValues, valuesKey, valuesText } from './file-values.ts';
 import type { HeldBack } from './held-back.ts';
+import { fileAddedToGroupNotice, missingFileKeptNotice, removedGroupKeptNotice } from './notices.ts';
 import { isInListing } from './outdated.ts';
 
 /** The input `files` that share `values`, such as one day, and the already `loaded` files with the same values. */
@@ -107,12 +108,12 @@ const hasNewOrChanged = (group: FileGroup): boolean => {
   return group.files.some((file) => !known.has(file.fingerprint) || isChanged(file));
 };
 
-const missingFileNotice = ({ values, files, loaded }: FileGroup): string[] => {
+const missingFileNotice = ({ values, files, loaded }: FileGroup): Notice[] => {
   const missing = loaded.filter((old) => !files.some(({ fingerprint }) => fingerprint === old.fingerprint));
   if (missing.length === 0) return [];
 
   return [
-    `${valuesText(values)} keeps the rows of ${plainCount(missing.length, 'file')} that the input lacks (${missing[0]?.name}). To remove them, load only the files of that value, with --replace-by and --force`,
+    missingFileKeptNotice({ values: valuesText(values), files: missing.length, missing: missing[0]?.name }),
   ];
 };
 
@@ -127,7 +128,7 @@ const removedGroupNotice = (
   columns: readonly string[],
   recipe: Recipe,
   groups: readonly FileGroup[],
-): string[] => {
+): Notice[] => {
   const { request, target } = work;
   const listed = new Set(groups.flatMap(({ loaded }) => loaded));
   const paths = new Set(groups.flatMap(({ files }) => files.map(({ name }) => recordedName(name))));
@@ -145,9 +146,7 @@ const removedGroupNotice = (
   }
 
   const shown = [...values].slice(0, maxNamesShown).join('; ') + (values.size > maxNamesShown ? '; …' : '');
-  return [
-    `the input no longer has the files of ${shown}. Their rows stay, unless you remove them with lastro table delete ${request.table} --where`,
-  ];
+  return [removedGroupKeptNotice({ shown, table: request.table })];
 };
 
 /** The loaded files whose rows a group would lose, although it has no new version of them. */
@@ -155,13 +154,13 @@ export const displacedFiles = ({ files, loaded }: FileGroup): LoadedFile[] =>
   loaded.filter((old) => !files.some((file) => file.fingerprint === old.fingerprint || hasNameOf(old, file)));
 
 /** Warns about a file added to a loaded group: `mov_28_v2.csv` may either extend or correct `mov_28.csv`. */
-const addedFileNotice = (group: FileGroup): string[] => {
+const addedFileNotice = (group: FileGroup): Notice[] => {
   const isNew = (file: SourceFile): boolean => !group.loaded.some((old) => hasNameOf(old, file));
   const [added, old] = [group.files.find(isNew), group.files.find((file) => isLoaded(group, file))];
   if (!added || !old) return [];
 
   return [
-    `${valuesText(group.values)} has the rows of both ${old.name} and ${added.name}. If one corrects the other, load only the right one with --replace-by and --force`,
+    fileAddedToGroupNotice({ values: valuesText(group.values), oldName: old.name, addedName: added.name }),
   ];
 };
 

@@ -5,8 +5,10 @@ import { isUtc } from '../../platform/databases/zone.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { databaseKind } from '../../shared/database-url.ts';
 import { messageOf } from '../../shared/errors.ts';
+import { type Notice, prefixNotice } from '../../shared/notice.ts';
 import type { LoadedFile } from '../journal.ts';
 import { type DatabaseFile, type DatabaseSource, databaseName } from './database.ts';
+import { columnsDeniedNotice, zoneChangedNotice, zoneKeptNotice } from './notices.ts';
 
 type Destination = { readonly loaded: readonly LoadedFile[]; readonly replace?: boolean | undefined };
 
@@ -19,14 +21,14 @@ const zoneOutcome = (
   { isComputed, serverZone }: Relation,
   stated: string | undefined,
   destination: Destination,
-): { sourceZone: string | null; notice?: string } => {
+): { sourceZone: string | null; notice?: Notice } => {
   if (!isComputed) return { sourceZone: 'none' };
 
   const earlier = earlierZone(destination);
   if (stated === undefined && earlier === null && !isUtc(serverZone))
     return {
       sourceZone: null,
-      notice: `evaluated in UTC, like the table's earlier rows, but the server's zone is ${serverZone}; pass --source-zone server --replace to change that, or --source-zone UTC to keep it`,
+      notice: zoneKeptNotice({ serverZone }),
     };
 
   const resolved = (zone: string): string => (zone === 'server' ? serverZone : zone);
@@ -36,7 +38,7 @@ const zoneOutcome = (
   return {
     sourceZone: now === 'UTC' ? now : zone,
     ...(mixesZones && {
-      notice: `evaluated in ${now}, but the table's earlier rows in ${before}; see --replace`,
+      notice: zoneChangedNotice({ now, before }),
     }),
   };
 };
@@ -50,10 +52,10 @@ export const copyFromDatabase = async (
   const copy = async (relation: Relation): Promise<DatabaseFile> => {
     const columns = relation.columns.filter(({ isInvisible }) => !isInvisible);
     const { sourceZone, notice } = zoneOutcome(relation, source.zone, destination);
-    if (notice) scratch.notice?.(`${databaseName(source)}: ${notice}`);
+    if (notice) scratch.notice?.(prefixNotice(`${databaseName(source)}: `, notice));
     if (relation.denied)
       scratch.notice?.(
-        `${relation.name}: this user may read only ${columns.map(({ name }) => name).join(', ')}`,
+        columnsDeniedNotice({ name: relation.name, columns: columns.map(({ name }) => name) }),
       );
 
     const { chunks, fits, mayHaveZeroDates } = relation.copy(columns);

@@ -13,9 +13,11 @@ import { FileError } from '../../platform/io/file-error.ts';
 import { openStore } from '../../platform/store/open-store.ts';
 import { ObjectNotFoundError } from '../../platform/store/store.ts';
 import { codeOf, messageOf } from '../../shared/errors.ts';
+import type { Notice } from '../../shared/notice.ts';
 import { sumOf } from '../../shared/sum.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import type { SourceDeps } from './files.ts';
+import { exportReadAsJsonNotice } from './notices.ts';
 
 const summaryName = 'manifest-summary.json';
 const listName = 'manifest-files.json';
@@ -165,11 +167,9 @@ export const fetchDynamoDbExport = async (deps: SourceDeps, source: string): Pro
 const exportedFile = /^(.*)\/manifest-summary\.json$|^(.*AWSDynamoDB\/[^/]+)\/data\/[^/]+\.gz$/;
 
 /** Names `--format` if files that are read as plain JSON belong to an export. */
-export const exportNotices = (files: readonly { readonly name: string }[]): string[] => {
+export const exportNotices = (files: readonly { readonly name: string }[]): Notice[] => {
   const found = files.map(({ name }) => exportedFile.exec(name)).find(Boolean);
   if (!found) return [];
 
-  return [
-    `${found[1] ?? found[2]} is a DynamoDB export: for a column per attribute, load that folder with --format dynamodb, into a table of its own`,
-  ];
+  return [exportReadAsJsonNotice({ folder: found[1] ?? found[2] })];
 };

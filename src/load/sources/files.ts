@@ -19,7 +19,14 @@ import { blocksOf, statOf } from '../../platform/io/source.ts';
 import { openStore } from '../../platform/store/open-store.ts';
 import type { S3Options } from '../../platform/store/s3.ts';
 import { codeOf, messageOf } from '../../shared/errors.ts';
+import { type Notice, noticeTexts, type OnNotice } from '../../shared/notice.ts';
 import { isDamage } from './damage.ts';
+import {
+  hiddenFilesSkippedNotice,
+  otherFilesSkippedNotice,
+  stagedFilesSkippedNotice,
+  subfolderSkippedNotice,
+} from './notices.ts';
 import { partsOfSameTable } from './other-formats.ts';
 
 export type SourceDeps = Scratch & {
@@ -39,6 +46,11 @@ const groupPatterns = extensionGroups.map(
 const auxiliaryName = /^([._]|~\$)|_\$folder\$$/;
 /** The logs of Delta and Hudi tables, whose partitions also keep the files of deleted rows. */
 const tableLogs = ['_delta_log', '.hoodie'];
+
+const tableFolderError = (folder: string): ExpectedError =>
+  new ExpectedError(
+    `${folder}: no data file found; it is a Delta or Hudi table, so export its current rows first`,
+  );
 /** Where Spark and Hadoop keep the files of a job that is running or has failed. */
 const stagingFolder = /^(_temporary$|\.spark-staging-)/;
 const hasPattern = (text: string): boolean => /[*?[{]/.test(text);
@@ -62,9 +74,7 @@ const noteSkipped = (deps: SourceDeps, folder: string, names: readonly string[])
   if (names.length === 0) return;
 
   const listed = names.slice(0, 5).map((name) => `"${basename(name)}"`);
-  deps.notice?.(
-    `${folder}: skipped ${listed.join(', ')}${names.length > 5 ? ', …' : ''}; name a file to load it anyway`,
-  );
+  deps.notice?.(otherFilesSkippedNotice({ folder, listed, names: names.length }));
 };
 
 const dataNames = (deps: SourceDeps, folder: string, names: readonly string[]): string[] => {
@@ -86,10 +96,7 @@ const committed = (deps: SourceDeps, source: string, paths: readonly string[]): 
     path.split(/[\\/]/).some(isStaging) ? 'staged' : 'kept',
   );
 
-  if (staged.length > 0)
-    deps.notice?.(
-      `${staged[0]}${staged.length > 1 ? ` and ${staged.length - 1} more` : ''}: skipped, as the output of an unfinished job`,
-    );
+  if (staged.length > 0) deps.notice?.(stagedFilesSkippedNotice({ staged }));
   return kept;
 };
 
@@ -109,10 +116,7 @@ const visibleKeys = (deps: SourceDeps, prefix: string, keys: readonly string[]):
     hiddenFolderOf(prefix, key) ? 'hidden' : 'visible',
   );
 
-  if (hidden.length > 0)
-    deps.notice?.(
-      `${hidden[0]}${hidden.length > 1 ? ` and ${hidden.length - 1} more` : ''}: skipped, in a hidden folder; name the folder to load it`,
-    );
+  if (hidden.length > 0) deps.notice?.(hiddenFilesSkippedNotice({ hidden }));
   return visible;
 };
 
@@ -135,15 +139,14 @@ const filesInFolder = async (deps: SourceDeps, folder: string): Promise<string[]
   // A JSON file beside partitions is their manifest.
   const hasOwnData = own.some((path) => !path.endsWith('.json'));
 
-  if (!hasOwnData && names.some((name) => tableLogs.includes(name)))
-    throw new ExpectedError(
-      `${folder}: no data file found; it is a Delta or Hudi table, so export its current rows first`,
-    );
+  if (!hasOwnData && names.some((name) => tableLogs.includes(name))) {
+    throw tableFolderError(folder);
+  }
 
   const partitions: string[][] = [];
   for (const path of paths.filter((each) => !files.has(each))) {
     if (hasOwnData || !isPartitionFolder(basename(path)))
-      deps.notice?.(`${path}: skipped; use a pattern such as '${join(folder, '**/*.csv')}' for subfolders`);
+      deps.notice?.(subfolderSkippedNotice({ path, folder }));
     else partitions.push(await filesInFolder(deps, path));
   }
   return partitions.length > 0 ? partitions.flat() : [...files];
@@ -181,10 +184,9 @@ const matchingKeys = (
 
   const folder = pattern.replace(/(?<=[^/])$/, '/');
   const inFolder = listed.filter((key) => key.startsWith(folder));
-  if (tableLogs.some((log) => inFolder.some((key) => key.startsWith(`${folder}${log}/`))))
-    deps.notice?.(
-      `${url} is a Delta or Hudi table, whose files may include deleted rows; export its current rows instead`,
-    );
+  if (tableLogs.some((log) => inFolder.some((key) => key.startsWith(`${folder}${log}/`)))) {
+    throw tableFolderError(url);
+  }
 
   return dataNames(deps, url, visibleKeys(deps, folder, committed(deps, url, inFolder)));
 };
@@ -219,10 +221,10 @@ export const filesOf = async (deps: SourceDeps, source: string): Promise<ListedF
     );
 
   const [path, choice] = source.startsWith('s3://') ? [source, {}] : await splitMemberPath(source);
-  const notices: string[] = [];
-  const notice = (line: string): void => {
-    notices.push(line);
-    deps.notice?.(line);
+  const notices: Notice[] = [];
+  const notice: OnNotice = (each) => {
+    notices.push(each);
+    deps.notice?.(each);
   };
   const found =
     source === '-' && deps.stdin
@@ -248,7 +250,8 @@ export const filesOf = async (deps: SourceDeps, source: string): Promise<ListedF
   );
   const files = parts.size > 0 ? [...main, ...parts].sort((a, b) => (a.name < b.name ? -1 : 1)) : main;
   // A failed load prints no notices, so the error says what was skipped.
-  if (files.length === 0) throw new ExpectedError([`${source}: no data file found`, ...notices].join('\n'));
+  if (files.length === 0)
+    throw new ExpectedError([`${source}: no data file found`, ...noticeTexts(notices)].join('\n'));
   return files;
 };
 

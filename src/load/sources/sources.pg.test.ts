@@ -170,6 +170,21 @@ describe('file formats and locations', () => {
     await expect(t.load('s3://inbox/only/', 'f.none')).rejects.toThrow(/no data file found\n.*hidden folder/);
   });
 
+  it.each(['_delta_log/0.json', '.hoodie/hoodie.properties'])(
+    'refuses an S3 prefix with %s, whose files may include deleted rows',
+    async (log) => {
+      const { store, close } = await openStore('s3://inbox', {
+        s3: { region: 'us-east-1', endpoint: s3.endpoint },
+      });
+      const prefix = `table-${log.length}`;
+      await store.put(`${prefix}/${log}`, '{}');
+      await store.put(`${prefix}/dt=1/part-0.csv`, 'id\n1\n');
+      await close();
+
+      await expect(t.load(`s3://inbox/${prefix}/`, 'f.delta')).rejects.toThrow(/Delta or Hudi table/);
+    },
+  );
+
   it('names --type for a column of doubles only if its sum may lose cents', async () => {
     const file = await t.file(
       'giro.csv',

@@ -5,6 +5,7 @@ import { documentOfTitle } from '../../files/files.ts';
 import { findTable, planFiles, scanRanges } from '../../lake/lake.ts';
 import { allRows, quoteName, quoteText } from '../../platform/duckdb/session.ts';
 import type { Work } from '../work.ts';
+import { keyRespelledNotice, keySpellingsMixedNotice } from './notices.ts';
 
 const shapes = {
   cpf: {
@@ -76,14 +77,9 @@ export const respelled = async (
   const spelling =
     work.spellings.get(name) ?? (await spellingOfTable(work, name, shape)) ?? (await firstSpelling());
   work.spellings.set(name, spelling);
-  if (spelling === 'mixed')
-    work.notices.push(
-      `the table has ${name} both with and without punctuation; these count as different keys`,
-    );
+  if (spelling === 'mixed') work.notices.push(keySpellingsMixedNotice({ name }));
   if (spelling === 'mixed' || spelling === own) return relation;
-  work.notices.push(
-    `the key ${name} was stored ${spelling === 'plain' ? 'without' : 'with'} punctuation, like the table's other values`,
-  );
+  work.notices.push(keyRespelledNotice({ name, spelling }));
   const value =
     spelling === 'plain'
       ? `if(${matches(column, shape.punctuated)}, translate(${column}, './-', ''), ${column})`

@@ -4,8 +4,8 @@
 import { randomUUID } from 'node:crypto';
 import { loadTable, scan } from '../../lake/lake.ts';
 import { allRows, type DuckSession, quoteName } from '../../platform/duckdb/session.ts';
-import { plainCount } from '../../shared/wording/counted.ts';
 import type { Work } from '../work.ts';
+import { repeatedRowsLeftOutNotice } from './notices.ts';
 import type { Part } from './relations.ts';
 
 /** The table's names for the columns that identify a row of this file. Empty if its format has none. */
@@ -79,10 +79,7 @@ export const openOverlapFilter = (
     if (earlier.length === 0) earlier.push(...(await storedRows(identity)));
 
     const { rows, leftOut: count } = await withoutKnownRows(session, part.rows, identity, earlier);
-    if (count > 0)
-      notices.push(
-        `${part.input.file.name}: left out ${plainCount(count, 'row')} that an earlier file had, with the same ${identity.join(', ')}`,
-      );
+    if (count > 0) notices.push(repeatedRowsLeftOutNotice({ name: part.input.file.name, count, identity }));
 
     earlier.push(rows);
     return { ...part, rows };

@@ -10,6 +10,7 @@ import {
   tableFiles,
 } from '../../lake/lake.ts';
 import { ExpectedError } from '../../platform/errors.ts';
+import type { Notice } from '../../shared/notice.ts';
 import { precedenceProperty, precedences } from '../inputs/precedence.ts';
 import { fileHistory, loadedFiles, loadKind } from '../journal.ts';
 import { emptyMemory, memoryOf } from '../memory.ts';
@@ -24,6 +25,7 @@ import {
 } from '../recipe/recipe.ts';
 import type { LoadDeps, LoadRequest } from '../request.ts';
 import type { Target, Work } from '../work.ts';
+import { recipeTypeNotAppliedNotice } from './notices.ts';
 import { readersOf } from './readers.ts';
 
 const recipesOf = (
@@ -36,12 +38,11 @@ const recipesOf = (
 };
 
 /** A load converts no stored rows to a type that was edited in its `--recipe`. */
-const unappliedTypeNotices = (table: Table, request: LoadRequest): string[] =>
+const unappliedTypeNotices = (table: Table, request: LoadRequest): Notice[] =>
   (request.recipe ? differingTypes(table, request.recipe) : [])
     .filter(({ isEarlier }) => !isEarlier)
-    .map(
-      ({ name, type, stored }) =>
-        `the recipe has ${name} as ${type}, but the table has it as ${stored}; to change it: lastro table alter ${request.table} --type '${name}=${type}'`,
+    .map(({ name, type, stored }) =>
+      recipeTypeNotAppliedNotice({ name, type, stored, table: request.table }),
     );
 
 /**

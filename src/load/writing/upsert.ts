@@ -4,6 +4,7 @@ import { requirePrecedence, type UnchangedFiles } from '../inputs/precedence.ts'
 import type { Schema } from '../inputs/schema.ts';
 import type { Work } from '../work.ts';
 import { fileNumberColumn, numbered } from './batches.ts';
+import { duplicateKeysReplacedNotice } from './notices.ts';
 import type { Numbered, Part } from './relations.ts';
 
 export type KeyedLoad = {
@@ -139,10 +140,7 @@ export const upsertChange = async (
   const add = await completed([{ rows: stored, names }]);
   const updated = await count(`(SELECT DISTINCT ${keyList} FROM ${matched})`);
   const surplus = (await count(matched)) - updated;
-  if (surplus > 0)
-    notices.push(
-      `the table had several rows with the same key; one row replaces them, so ${surplus} are gone`,
-    );
+  if (surplus > 0) notices.push(duplicateKeysReplacedNotice({ surplus }));
   step(`writing ${request.table}`, 'statement');
   if (upsert) return { change: await upsert.write({ add, streaming: true }), rows, updated };
   const unchanged = `(FROM ${rewritten} o ANTI JOIN ${keys} USING (${keyList}))`;

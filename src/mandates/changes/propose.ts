@@ -4,6 +4,7 @@ import { type Db, transaction } from '../../platform/postgres/pool.ts';
 import { openScreening } from '../../platform/privacy/screening.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { newId } from '../../shared/ids.ts';
+import { noticeTexts } from '../../shared/notice.ts';
 import { mandatesPlace } from '../erasure/erased-returns.ts';
 import { type Caller, type ChangeDeps, loadChange } from './changes.ts';
 import { loosenedAreas } from './preview.ts';
@@ -46,7 +47,7 @@ export const proposeChange = async (
   if (records.length === 0)
     throw new Problem(
       'conflict',
-      ['The records are identical to the stored ones.', ...screening.notices()].join(' '),
+      ['The records are identical to the stored ones.', ...noticeTexts(screening.notices())].join(' '),
       {
         members: { reason: 'unchanged' },
       },

@@ -9,6 +9,7 @@ import { storableText } from '../../platform/http/text-schema.ts';
 import { readBySchema } from '../../platform/http/violations.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { openScreening } from '../../platform/privacy/screening.ts';
+import { noticeTexts } from '../../shared/notice.ts';
 import { requireStaff } from '../access.ts';
 import { auditReads, resourcesOf } from '../audit.ts';
 import { keys, text } from '../model/fields.ts';
@@ -152,7 +153,7 @@ const addProposing = (app: App, deps: ChangeDeps): void => {
       const openOrders = await readOpenOrders(deps, principalOf(request), proposed);
       const corrected = await readCorrectedOrders(deps.findAffectedOrders, proposed);
       const correctedOrders = visibleOrders(principalOf(request), corrected);
-      const notices = screening.notices();
+      const notices = noticeTexts(screening.notices());
       return {
         names: await readKeyNames(deps.db),
         records: previews,

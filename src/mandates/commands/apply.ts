@@ -8,6 +8,7 @@ import type { Db } from '../../platform/postgres/pool.ts';
 import { readRetention } from '../../platform/privacy/retention.ts';
 import { knownPersonIdKeys } from '../../platform/security/installation-secrets.ts';
 import { openConfiguredStore } from '../../platform/store/configured-store.ts';
+import { defineNotice } from '../../shared/notice.ts';
 import { sum } from '../../shared/sum.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { type ApplyOptions, applyEntries } from '../apply.ts';
@@ -116,6 +117,13 @@ const previewStaged = async (
   );
 };
 
+const changesUncheckedNotice = defineNotice({
+  code: 'mandates.changes_unchecked',
+  harmlessBecause:
+    'Only the preview is shorter: every record is validated, and its doubts still hold its orders.',
+  message: ({ cause }: { cause: string }) => `the changes were not checked in full: ${cause}`,
+});
+
 /**
  * Returns the findings that a dry run would print. An expected error, such as a misconfigured partner system, only
  * prints a warning, because the records can still be stored.
@@ -126,7 +134,7 @@ const checkStaged = async (context: CliContext, db: Db, isCorrection: boolean): 
   } catch (error) {
     if (!(error instanceof ExpectedError)) throw error;
 
-    await write(context.stderr, `warning: the changes were not checked in full: ${error.message}\n`);
+    await write(context.stderr, `warning: ${changesUncheckedNotice({ cause: error.message }).message}\n`);
     return [];
   }
 };

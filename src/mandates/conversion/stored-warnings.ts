@@ -33,7 +33,7 @@ export const findWarnings = async (db: Db, now: Date): Promise<{ checked: number
 };
 
 /** Returns a line for each warning about the settings of an active area. */
-export const findAreaWarnings = async (db: Db, now: Date): Promise<string[]> => {
+export const areaWarningLines = async (db: Db, now: Date): Promise<string[]> => {
   const texts = await Array.fromAsync(recordsOf(db, 'areas', { before: now }));
 
   return texts

@@ -1,9 +1,16 @@
+import type { HarmlessBecause } from '../../shared/wording/harmless.ts';
+
+const inReview = 'The record already sends these orders to review.';
+const stricter = 'At worst, fewer people can sign than the papers allow.';
+const asStated = 'The record says so, and only the bank can know otherwise.';
+const aboutOthers = 'It concerns an area, another record or the check itself, and names no signer.';
+
 /**
  * The class of every finding about a mandate. A new code does not compile until it has a row here.
  *
  * - A `doubt` may let the wrong people sign. Signers who have a quorum only by the looser reading wait for a review,
  *   until the record is corrected or confirmed. Each needs a sentence (`doubts/sentences.ts`).
- * - A `note` changes no decision: the record already takes the stricter reading, or states the bank's own choice.
+ * - Any other finding is a note, and its row says why it changes no decision.
  */
 export const findingClasses = {
   acts_unnamed: 'doubt',
@@ -21,71 +28,67 @@ export const findingClasses = {
   term_still_in_force: 'doubt',
   two_readings: 'doubt',
 
-  // The record already sends these orders to review.
-  attorney_uncertain: 'note',
-  clause_binds: 'note',
-  delegation_forbidden: 'note',
-  grantors_insufficient: 'note',
-  quotas_unassigned: 'note',
-  title_unconfirmed: 'note',
-  unread_restriction: 'note',
-  unread_rule: 'note',
+  attorney_uncertain: inReview,
+  clause_binds: inReview,
+  delegation_forbidden: inReview,
+  grantors_insufficient: inReview,
+  quotas_unassigned: inReview,
+  title_unconfirmed: inReview,
+  unread_restriction: inReview,
+  unread_rule: inReview,
 
-  // Fewer people can sign than the papers may allow.
-  band_gap: 'note',
-  band_open_top: 'note',
-  board_gap: 'note',
-  capital_incomplete: 'note',
-  death_recorded: 'note',
-  delegation_undated: 'note',
-  empty_group: 'note',
-  grant_act_uncovered: 'note',
-  grant_act_unusable: 'note',
-  grant_amount_uncovered: 'note',
-  group_too_small: 'note',
-  holder_missing: 'note',
-  membership_ends: 'note',
-  nobody_eligible: 'note',
-  person_in_no_group: 'note',
-  product_similar: 'note',
-  prohibition_binds_all: 'note',
-  quorum_ends: 'note',
-  require_unmet: 'note',
-  reservation_ends: 'note',
-  restriction_kept: 'note',
-  role_not_held: 'note',
-  role_not_named: 'note',
-  rule_ended: 'note',
-  rule_ends: 'note',
-  term_ended: 'note',
-  term_limited: 'note',
-  unsatisfiable_alternative: 'note',
-  unsatisfiable_rule: 'note',
+  band_gap: stricter,
+  band_open_top: stricter,
+  board_gap: stricter,
+  capital_incomplete: stricter,
+  death_recorded: stricter,
+  delegation_undated: stricter,
+  empty_group: stricter,
+  grant_act_uncovered: stricter,
+  grant_act_unusable: stricter,
+  grant_amount_uncovered: stricter,
+  group_too_small: stricter,
+  holder_missing: stricter,
+  membership_ends: stricter,
+  nobody_eligible: stricter,
+  person_in_no_group: stricter,
+  product_similar: stricter,
+  prohibition_binds_all: stricter,
+  quorum_ends: stricter,
+  require_unmet: stricter,
+  reservation_ends: stricter,
+  restriction_kept: stricter,
+  role_not_held: stricter,
+  role_not_named: stricter,
+  rule_ended: stricter,
+  rule_ends: stricter,
+  term_ended: stricter,
+  term_limited: stricter,
+  unsatisfiable_alternative: stricter,
+  unsatisfiable_rule: stricter,
 
-  // The record says so, and only the bank can know otherwise.
-  allow_adds_nobody: 'note',
-  attorney_term_kept: 'note',
-  band_overlap: 'note',
-  erased_left_out: 'note',
-  erased_returns: 'note',
-  fewer_signers: 'note',
-  grant_remains: 'note',
-  grant_revoked: 'note',
-  grantors_missing: 'note',
-  mandatory_fills_place: 'note',
-  redundant_alternative: 'note',
+  allow_adds_nobody: asStated,
+  attorney_term_kept: asStated,
+  band_overlap: asStated,
+  erased_left_out: asStated,
+  erased_returns: asStated,
+  fewer_signers: asStated,
+  grant_remains: asStated,
+  grant_revoked: asStated,
+  grantors_missing: asStated,
+  mandatory_fills_place: asStated,
+  redundant_alternative: asStated,
 
-  // These are about an area, another record or the check itself.
-  area_id_similar: 'note',
-  branch_not_amended: 'note',
-  deadline_above_maximum: 'note',
-  not_fully_checked: 'note',
-  not_in_force: 'note',
-  open_orders_unchanged: 'note',
-  replaces_source: 'note',
-  setting_without_effect: 'note',
-  source_unavailable: 'note',
-} as const satisfies Record<string, 'doubt' | 'note'>;
+  area_id_similar: aboutOthers,
+  branch_not_amended: aboutOthers,
+  deadline_above_maximum: aboutOthers,
+  not_fully_checked: aboutOthers,
+  not_in_force: aboutOthers,
+  open_orders_unchanged: aboutOthers,
+  replaces_source: aboutOthers,
+  setting_without_effect: aboutOthers,
+  source_unavailable: aboutOthers,
+} as const satisfies Record<string, 'doubt' | HarmlessBecause>;
 
 type FindingCode = keyof typeof findingClasses;
 

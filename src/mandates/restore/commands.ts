@@ -4,6 +4,7 @@ import { table } from '../../platform/cli/table.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { detectRestore, requireReconciled } from '../../platform/journal/command-check.ts';
 import { messageOf } from '../../shared/errors.ts';
+import { defineNotice, type Notice } from '../../shared/notice.ts';
 import { confirmRecords, listUnconfirmed, type Unconfirmed } from './unconfirmed.ts';
 
 const tableOf = (records: readonly Unconfirmed[]): string =>
@@ -31,11 +32,32 @@ export const unconfirmedCommand = async (
   );
 };
 
-const restoreWarning = async (context: CliContext): Promise<string | undefined> => {
-  if (await detectRestore(context))
-    return 'the database is older than the object store, so this may lack revocations; see docs/runbooks/database-behind.md';
+const databaseBehindNotice = defineNotice({
+  code: 'mandates.database_behind',
+  harmlessBecause:
+    'The command only shows records, which the operator needs for the repair, and decides no order.',
+  message: () =>
+    'the database is older than the object store, so this may lack revocations; see docs/runbooks/database-behind.md',
+});
+
+const recordsUnconfirmedNotice = defineNotice({
+  code: 'mandates.records_unconfirmed',
+  harmlessBecause:
+    'The command only shows records, which the operator needs for the repair, and orders do not rely on an unconfirmed one.',
+  message: () =>
+    'a restore undid changes to some records, so this may lack revocations; see `lastro mandates unconfirmed`',
+});
+
+const restoreUnknownNotice = defineNotice({
+  code: 'mandates.restore_unknown',
+  harmlessBecause: 'The command only shows records, and decides no order.',
+  message: ({ cause }: { cause: string }) => `cannot tell whether the database was restored: ${cause}`,
+});
+
+const restoreWarning = async (context: CliContext): Promise<Notice | undefined> => {
+  if (await detectRestore(context)) return databaseBehindNotice();
   return (await listUnconfirmed(await context.postgres())).length > 0
-    ? 'a restore undid changes to some records, so this may lack revocations; see `lastro mandates unconfirmed`'
+    ? recordsUnconfirmedNotice()
     : undefined;
 };
 
@@ -44,10 +66,10 @@ const restoreWarning = async (context: CliContext): Promise<string | undefined> 
  * because an operator needs them to repair the restore.
  */
 export const warnOfRestore = async (context: CliContext): Promise<void> => {
-  const warning = await restoreWarning(context).catch(
-    (error: unknown) => `cannot tell whether the database was restored: ${messageOf(error)}`,
+  const warning = await restoreWarning(context).catch((error: unknown) =>
+    restoreUnknownNotice({ cause: messageOf(error) }),
   );
-  if (warning) context.stderr.write(`warning: ${warning}\n`);
+  if (warning) context.stderr.write(`warning: ${warning.message}\n`);
 };
 
 /** Strips the punctuation from a CPF or CNPJ. Other keys are returned unchanged. */

@@ -6,6 +6,7 @@ import type { Db } from '../../platform/postgres/pool.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';
 import { valueAt } from '../../shared/json-pointer.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
+import type { HarmlessCode } from '../../shared/wording/harmless.ts';
 import type { RawEntry } from '../file/read.ts';
 import { grantTermOf } from '../model/members.ts';
 import { proposedRole } from '../model/papers/titles.ts';
@@ -18,7 +19,14 @@ import { readSheetRows, type SheetOptions, type SheetRow, type SheetRows } from 
 import { matchTerms, termsOf } from './terms.ts';
 import { isUnreadable } from './values.ts';
 
-export const noticeCodes = ['renamed', 'revoked', 'title', 'bounded'] as const;
+type SheetNoticeCode = HarmlessCode<{
+  renamed: 'The CPF identifies the person, so the name changes nobody who may sign.';
+  revoked: 'A revoked term stays revoked, and a new term is one that the row itself states.';
+  title: 'The person gets only the role that the row states, so fewer people can sign at worst.';
+  bounded: 'The new term stays within the limits of its instrument.';
+}>;
+
+export const noticeCodes = ['renamed', 'revoked', 'title', 'bounded'] as const satisfies SheetNoticeCode[];
 
 /** A warning about a spreadsheet row that is imported but may be a mistake. */
 export type SheetNotice = {

@@ -55,7 +55,7 @@ export const openMigration = async (
   const pool = await context.postgres();
   const { store, close } = await openConfiguredStore(config);
   const { end, ...target } = await openTargetPool(context, address ?? config.MIGRATE_TARGET);
-  const notices = new Set<string>();
+  const printed = new Set<string>();
   return {
     config,
     pool,
@@ -64,10 +64,10 @@ export const openMigration = async (
     clock: () => new Date(),
     home: config.LASTRO_HOME,
     rangeBytes: 16 << 20,
-    notify: (notice) => {
+    notify: ({ message }) => {
       // A cutover copies several times.
-      if (!notices.has(notice)) context.stderr.write(`Warning: ${notice}\n`);
-      notices.add(notice);
+      if (!printed.has(message)) context.stderr.write(`Warning: ${message}\n`);
+      printed.add(message);
     },
     ...target,
     close: async () => {

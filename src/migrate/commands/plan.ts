@@ -4,6 +4,7 @@ import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { writeOutputFile } from '../../platform/io/output-file.ts';
 import { messageOf } from '../../shared/errors.ts';
+import { defineNotice, noticeTexts } from '../../shared/notice.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { assess, countBitColumns } from '../assess/assess.ts';
 import { findDigitKeys } from '../assess/digit-keys.ts';
@@ -43,6 +44,13 @@ const designOptions = ({ database }: SourceModel, options: PlanOptions): DesignO
   );
 };
 
+const nameUncheckedNotice = defineNotice({
+  code: 'migrate.name_unchecked',
+  harmlessBecause: 'Only files are written, and a run checks the target before it changes anything.',
+  message: ({ name, cause }: { name: string; cause: string }) =>
+    `cannot check whether the name ${name} is free: ${cause}`,
+});
+
 /**
  * All scripts of the stand-in have the same database name, so their default name is numbered once another plan
  * has it in the target. A real database keeps its name: a second plan for it must not become a second migration.
@@ -68,7 +76,7 @@ const withFreeName = async (
   } catch (error) {
     // A plan can be written without a target.
     context.stderr.write(
-      `Warning: cannot check whether the name ${design.name} is free: ${messageOf(error)}\n`,
+      `Warning: ${nameUncheckedNotice({ name: design.name, cause: messageOf(error) }).message}\n`,
     );
     return design;
   }
@@ -168,7 +176,7 @@ export const planCommand = (
     const text = `Wrote ${plainCount(Object.keys(files).length, 'file')} to ${into}: ${plainCount(plan.tables.length, 'table')}, ${plainCount(plan.views.length, 'view')}. Objects not moved: ${unmoved} (see model.md).${code}
 ${advice.join('\n')}
 Review the files and accept any losses and findings in ${planFile}, then run: lastro migrate run ${into}`;
-    for (const notice of [...(model.caveats ?? []), ...includedViewNotices(design, model)]) {
+    for (const notice of [...(model.caveats ?? []), ...noticeTexts(includedViewNotices(design, model))]) {
       context.stderr.write(`Warning: ${notice}\n`);
     }
     await writeOutput(context, json, { name: plan.name, files: Object.keys(files) }, text);

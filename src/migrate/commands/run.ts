@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 import { type CliContext, withOpened, writeOutput } from '../../platform/cli/context.ts';
+import { printNotices } from '../../shared/notice.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import type { MigrateRequest } from '../copy/deps.ts';
 import { type ChangedTable, ConflictError, runMigration } from '../copy/run.ts';
@@ -17,7 +18,7 @@ export const requestOf = async (
   folder: string,
   { discard, acceptSource }: RunOptions,
 ): Promise<MigrateRequest> => {
-  const plan = await readPlan(folder, (notice) => context.stderr.write(`Warning: ${notice}\n`));
+  const plan = await readPlan(folder, printNotices(context.stderr, 'Warning: '));
   return {
     plan,
     files: await readPlanFiles(folder),

@@ -1,6 +1,7 @@
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { messageOf } from '../../shared/errors.ts';
+import { defineNotice, noticeTexts, printNotices } from '../../shared/notice.ts';
 import { requireLanguage } from '../copy/session.ts';
 import { unplannedText } from '../plan/drift.ts';
 import { entryNotices } from '../plan/entry-notices.ts';
@@ -18,6 +19,13 @@ import { objectChanges, replan } from '../update/replan.ts';
 import { openTargetPool, sourceLanguage, sourceOf, withSource } from './open.ts';
 import type { PlanOptions } from './plan.ts';
 
+const switchUncheckedNotice = defineNotice({
+  code: 'migrate.switch_unchecked',
+  harmlessBecause: 'Only files are written, and no run changes a migration that was switched over.',
+  message: ({ name, cause }: { name: string; cause: string }) =>
+    `cannot check whether ${name} was switched over: ${cause}`,
+});
+
 const isSwitched = async (
   context: CliContext,
   name: string,
@@ -30,7 +38,7 @@ const isSwitched = async (
     return isLive((await readRecord(target, name))?.phase);
   } catch (error) {
     // A plan can be written without a target, and no run changes one that was switched.
-    context.stderr.write(`Warning: cannot check whether ${name} was switched over: ${messageOf(error)}\n`);
+    context.stderr.write(`Warning: ${switchUncheckedNotice({ name, cause: messageOf(error) }).message}\n`);
     return false;
   } finally {
     await end();
@@ -53,7 +61,7 @@ export const updateCommand = async (
   options: PlanOptions & { readonly update: string },
 ): Promise<void> => {
   const { update: folder } = options;
-  const earlier = await readPlan(folder, (notice) => context.stderr.write(`Warning: ${notice}\n`));
+  const earlier = await readPlan(folder, printNotices(context.stderr, 'Warning: '));
   const { name } = earlier;
   if (await isSwitched(context, name, options.target)) {
     throw new ExpectedError(
@@ -83,7 +91,7 @@ export const updateCommand = async (
 
   const { undecided } = updated.plan.generated;
   for (const caveat of model.caveats ?? []) context.stderr.write(`Warning: ${caveat}\n`);
-  for (const notice of [...updated.notices, ...entryNotices(updated.plan, model)])
+  for (const notice of noticeTexts([...updated.notices, ...entryNotices(updated.plan, model)]))
     context.stderr.write(`Warning: ${notice}\n`);
   if (undecided.length > 0) context.stderr.write(`Warning: ${unplannedText(undecided)}.\n`);
 

@@ -1,6 +1,7 @@
 import type { Pool } from 'pg';
 import type { Progress } from '../../platform/jobs/runs.ts';
 import type { Store } from '../../platform/store/store.ts';
+import type { OnNotice } from '../../shared/notice.ts';
 import type { Plan } from '../plan/plan-file.ts';
 import type { PlanFiles } from '../plan/plan-folder.ts';
 import type { Failpoint } from './copy-table.ts';
@@ -21,7 +22,7 @@ export type MigrateDeps = {
   readonly home?: string;
   readonly report?: (progress: Progress) => void;
   /** Tells the user of something that does not stop the command. */
-  readonly notify?: (notice: string) => void;
+  readonly notify?: OnNotice;
   readonly failpoint?: (point: Failpoint) => Promise<void>;
 };
 

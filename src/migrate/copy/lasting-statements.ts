@@ -1,7 +1,9 @@
 import type { Db } from '../../platform/postgres/pool.ts';
+import type { Notice } from '../../shared/notice.ts';
+import { statementsRemainNotice } from './notices.ts';
 
-// A run undoes a removed statement by dropping its relation. A privilege or a routine outlasts that, and a privilege may
-// by now have been granted by hand too, so Lastro only names such statements.
+// A run undoes a removed statement by dropping its relation, or by revoking what it granted. Other effects, such as a
+// routine or a privilege that somebody else gave too, outlast that, so Lastro only names their statements.
 
 const relationPattern =
   /^(?:grant|revoke) .*? on (?:table |sequence )?((?:"[^"]+"|\w+)(?: \. (?:"[^"]+"|\w+))?) (?:to|from) /i;
@@ -14,7 +16,7 @@ const readable = (text: string): string => text.replace(/ (\.) | ([,)])|(\() /g,
  * Names the removed statements whose effect stays in the target. `removed` has their tokens, as `Statement.text` does.
  * The privileges of a relation or schema that is gone went with it.
  */
-export const lastingNotices = async (db: Db, removed: readonly string[]): Promise<string[]> => {
+export const lastingNotices = async (db: Db, removed: readonly string[]): Promise<Notice[]> => {
   const namesBy = (pattern: RegExp) => removed.map((text) => pattern.exec(text)?.[1] ?? null);
   const { rows } = await db.query<{ text: string }>(
     `SELECT text FROM unnest($1::text[], $2::text[], $3::text[]) AS removed (text, relation, schema)
@@ -27,7 +29,5 @@ export const lastingNotices = async (db: Db, removed: readonly string[]): Promis
 
   // The body of a routine or block is left out.
   const lines = rows.map(({ text }) => `\n  ${readable(text.replace(/ (as ['$]|\$\w*\$).*/is, ' …'))}`);
-  return [
-    `The plan's files no longer have these statements, but this target keeps their effect, which a fresh one lacks. Undo them yourself, for example with REVOKE or DROP:${lines.join('')}`,
-  ];
+  return [statementsRemainNotice({ lines })];
 };

@@ -1,5 +1,6 @@
 import { ExpectedError } from '../../platform/errors.ts';
 import type { Tx } from '../../platform/postgres/pool.ts';
+import type { Notice } from '../../shared/notice.ts';
 import { isUpdated } from '../plan/plan-file.ts';
 import { earlierFolder, isViewFile } from '../plan/plan-folder.ts';
 import {
@@ -30,6 +31,7 @@ import { applyFile } from './apply-file.ts';
 import type { MigrateDeps, MigrateRequest } from './deps.ts';
 import { lastingNotices } from './lasting-statements.ts';
 import { advance, type LeasedMigration } from './lease.ts';
+import { blocksNotRepeatedNotice, fileEditUnappliedNotice } from './notices.ts';
 import { type Outdated, outdatedBy, type Resolve } from './outdated.ts';
 import { changeTarget } from './target.ts';
 
@@ -195,7 +197,7 @@ const notUndone = async (
 };
 
 /** Undoes what the plan no longer has. Returns notices about what the run will not restore. */
-const undoOutdated = async (tx: Tx, request: Request, wanted: readonly Statement[]): Promise<string[]> => {
+const undoOutdated = async (tx: Tx, request: Request, wanted: readonly Statement[]): Promise<Notice[]> => {
   const { plan, files } = request;
   const { name } = plan;
   await recordTexts(tx, name, [...files.before, ...files.after, ...(files.earlier ?? [])]);
@@ -230,9 +232,7 @@ const undoOutdated = async (tx: Tx, request: Request, wanted: readonly Statement
     outdated.relations.size > 0 && kept.some(({ text }) => /^(do|call|select) /i.test(text));
   const notices = await lastingNotices(tx, await notUndone(tx, outdated, wanted));
   if (skipsBlocks) {
-    notices.push(
-      'The DO, CALL and SELECT statements of ddl/ and views/ do not run again for the objects that the update recreates.',
-    );
+    notices.push(blocksNotRepeatedNotice());
   }
   return notices;
 };
@@ -247,7 +247,7 @@ const undoEdits = async ({ notify }: MigrateDeps, held: LeasedMigration, request
   if (!isUpdated(plan) && !changed.every(isViewFile)) {
     // An edited file stops the run when its turn comes.
     for (const path of changed.filter((each) => !definitions.some((file) => file.path === each))) {
-      notify?.(unappliedText(path, plan));
+      notify?.(fileEditUnappliedNotice({ unapplied: unappliedText(path, plan) }));
     }
     return;
   }

@@ -8,6 +8,7 @@ import type { PlanTable } from '../plan/plan-file.ts';
 import { recordRange, type StagedRange } from '../state/journal.ts';
 import type { MigrateDeps } from './deps.ts';
 import type { LeasedMigration } from './lease.ts';
+import { rangeRestagedNotice } from './notices.ts';
 import { spanOf } from './range-hashes.ts';
 import { isDamaged, stagedText, stageText } from './stage.ts';
 import { targetText } from './target-text.ts';
@@ -43,7 +44,7 @@ export const restageDamaged = async (
     const { objectKey, sha256 } = await stageText({ store, journal }, table, rows);
     if (sha256 === range.sha256) {
       await recordRange(journal, table, { ...range, objectKey });
-      notify?.(`${store.url}/${range.objectKey} was missing or damaged, and has been staged again.`);
+      notify?.(rangeRestagedNotice({ url: store.url, objectKey: range.objectKey }));
     }
   }
 };

@@ -1,5 +1,7 @@
 import { ExpectedError } from '../../platform/errors.ts';
+import type { Notice } from '../../shared/notice.ts';
 import { isText, partsOf } from '../tsql/types.ts';
+import { textNotConvertedNotice } from './notices.ts';
 import type { Plan, PlanColumn } from './plan-file.ts';
 
 // A `targetType` only declares the column: Lastro does not convert text, and PostgreSQL parses it by its own rules.
@@ -35,11 +37,8 @@ export const requireNoParsedDates = (plan: Plan): void => {
 };
 
 /** Warns of the text columns to which the plan gives a type that is neither text nor a date. */
-export const conversionNotices = (plan: Plan): string[] =>
+export const conversionNotices = (plan: Plan): Notice[] =>
   textColumns(
     plan,
     ({ targetType }) => otherTypes.test(partsOf(targetType).name) && !dateTypes.test(targetType),
-  ).map(
-    ({ name, type }) =>
-      `${name} is text, which "targetType" does not convert. \`validate\` fails unless each value is spelled as PostgreSQL prints a ${type}. ${conversionAdvice}.`,
-  );
+  ).map(({ name, type }) => textNotConvertedNotice({ name, type, conversionAdvice }));

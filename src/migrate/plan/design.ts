@@ -1,5 +1,6 @@
 import { escapeLiteral } from 'pg';
 import { ExpectedError } from '../../platform/errors.ts';
+import type { Notice } from '../../shared/notice.ts';
 import { planCollations } from '../tsql/collations.ts';
 import type { Language } from '../tsql/language.ts';
 import { type Naming, quoted, quotedPath, targetPath } from '../tsql/names.ts';
@@ -13,6 +14,7 @@ import { digitColumns } from './digit-keys.ts';
 import { type Item, otherItems } from './finding.ts';
 import { modelHash } from './fingerprint.ts';
 import { nameOf, type SourceModel, type SourceSequence } from './model.ts';
+import { viewLeftBehindNotice } from './notices.ts';
 import { type Plan, schemasOf } from './plan-file.ts';
 import { ddlFiles } from './plan-folder.ts';
 import { matchesAny, type Selection, selectObjects } from './selection.ts';
@@ -191,12 +193,12 @@ export const designMigration = (model: SourceModel, options: DesignOptions): Des
 };
 
 /** Warns of the views that `include` names, but that are left behind. */
-export const includedViewNotices = ({ options, views }: Design, model: SourceModel): string[] => {
+export const includedViewNotices = ({ options, views }: Design, model: SourceModel): Notice[] => {
   const named = model.views.filter((view) => matchesAny(view, options.include)).map(nameOf);
 
   return views.flatMap(({ item: { name, status, finding } }) =>
     status === 'left-behind' && finding && named.includes(name)
-      ? `${name}: ${finding.words}. ${finding.advice}.`
+      ? viewLeftBehindNotice({ name, words: finding.words, advice: finding.advice })
       : [],
   );
 };

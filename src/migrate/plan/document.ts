@@ -47,7 +47,7 @@ ${rows.join('\n')}`;
 
 /** Renders `model.md`: an entity-relationship diagram, and the source and target columns of each table. */
 export const modelDocument = (
-  { plan, tables: designs, items }: Design,
+  { plan, tables: designs, views: viewDesigns, items }: Design,
   model: SourceModel,
   routines: readonly RoutineFile[],
 ): string => {
@@ -57,10 +57,9 @@ export const modelDocument = (
     .filter(({ status }) => status !== 'moved')
     .map(({ kind, name, status, finding }) => {
       // This document does not know which views have been written since.
-      const words =
-        kind === 'view' && status === 'manual'
-          ? finding?.words.replace('Not created:', 'Written by hand in views/:')
-          : finding?.words;
+      const cause =
+        kind === 'view' && viewDesigns.find(({ item }) => item.name === name)?.untranslatedBecause;
+      const words = cause ? `Written by hand in views/: ${cause}` : finding?.words;
       return `- ${kind} ${name} (${status}): ${words ?? 'Excluded'}`;
     });
   const code = routines.map(

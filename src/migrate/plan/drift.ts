@@ -1,8 +1,10 @@
 import { ExpectedError } from '../../platform/errors.ts';
+import type { Notice } from '../../shared/notice.ts';
 import { entryNotices } from './entry-notices.ts';
 import { fileDoubts } from './file-notices.ts';
 import { newIndexes } from './fingerprint.ts';
 import { nameOf, type SourceModel } from './model.ts';
+import { fileDoubtNotice, newIndexesNotice, tablesUnplannedNotice } from './notices.ts';
 import { acceptanceOf, type Plan } from './plan-file.ts';
 import type { PlanFiles } from './plan-folder.ts';
 import { isSelected } from './selection.ts';
@@ -22,21 +24,23 @@ export const unplannedText = (tables: readonly string[]): string =>
 export const driftNotices = (
   { plan, files }: { plan: Plan; files: PlanFiles },
   model: SourceModel,
-): string[] => {
-  const notices: string[] = [];
+): Notice[] => {
+  const notices: Notice[] = [];
 
   const indexes = newIndexes(plan, model);
   if (indexes.length > 0) {
-    notices.push(
-      `The source has new indexes: ${indexes.join(', ')}. \`lastro migrate plan --update\` adds them.`,
-    );
+    notices.push(newIndexesNotice({ indexes }));
   }
 
   const tables = plan.options ? unplannedTables(plan, model) : [];
-  if (tables.length > 0) notices.push(`${unplannedText(tables)}.`);
+  if (tables.length > 0) notices.push(tablesUnplannedNotice({ unplanned: unplannedText(tables) }));
 
   const ofFiles = fileDoubts(files).filter(({ finding }) => !acceptanceOf(plan.accepted, finding));
-  return [...notices, ...entryNotices(plan, model), ...ofFiles.map(({ words }) => words)];
+  return [
+    ...notices,
+    ...entryNotices(plan, model),
+    ...ofFiles.map(({ words }) => fileDoubtNotice({ words })),
+  ];
 };
 
 /** @throws ExpectedError if the source has a table that is neither planned nor known to be excluded */

@@ -1,6 +1,7 @@
 import { hash } from 'node:crypto';
 import { ExpectedError } from '../../platform/errors.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
+import { defineNotice, type Notice } from '../../shared/notice.ts';
 import { conversionNotices, requireNoParsedDates } from './conversions.ts';
 import { nameOf, type SourceModel } from './model.ts';
 import type { Plan, PlanColumn } from './plan-file.ts';
@@ -29,23 +30,41 @@ export const entriesHash = ({ source, options, tables, views, sequences }: Plan)
   return hash('sha256', canonicalJson(JSON.parse(JSON.stringify(entries))), 'hex');
 };
 
+const entriesUnappliedNotice = defineNotice({
+  code: 'migrate.entries_unapplied',
+  harmlessBecause: 'The target follows its files, and no proof passes until the plan is updated.',
+  message: () =>
+    'The options, names, types or objects of plan.json were edited after ddl/ and views/ were written, and the target follows those files. Run `lastro migrate plan --update`.',
+});
+
 /** Says so if plan.json has edits that only an update applies. */
-export const unappliedEntries = (plan: Plan): string[] => {
+export const unappliedEntries = (plan: Plan): Notice[] => {
   const recorded = plan.generated?.entries;
   if (recorded === undefined || recorded === entriesHash(plan)) {
     return [];
   }
 
-  return [
-    'The options, names, types or objects of plan.json were edited after ddl/ and views/ were written, and the target follows those files. Run `lastro migrate plan --update`.',
-  ];
+  return [entriesUnappliedNotice()];
 };
 
 const repeatedIn = (names: readonly string[]): string[] => [
   ...new Set(names.filter((name, at) => names.indexOf(name) !== at)),
 ];
 
-const optionNotices = ({ options, tables }: Plan, model: SourceModel): string[] => {
+const optionUnmatchedNotice = defineNotice({
+  code: 'migrate.option_unmatched',
+  harmlessBecause: 'The option matches nothing in the source, so no table or column depends on it.',
+  message: ({ text }: { text: string }) => `An option in plan.json has no effect. ${text}.`,
+});
+
+const tableStaysPlannedNotice = defineNotice({
+  code: 'migrate.table_stays_planned',
+  harmlessBecause: 'The table is still copied and proven, so no data is left behind.',
+  message: ({ name }: { name: string }) =>
+    `${name} stays in the plan, although "include" does not match it. To leave it out, run \`lastro migrate plan --update\` with --exclude.`,
+});
+
+const optionNotices = ({ options, tables }: Plan, model: SourceModel): Notice[] => {
   const { include = [], digitKeys = [] } = options ?? {};
   const columns = new Set(
     model.tables.flatMap((table) => table.columns.map(({ name }) => `${nameOf(table)}.${name}`)),
@@ -63,15 +82,26 @@ const optionNotices = ({ options, tables }: Plan, model: SourceModel): string[] 
     .filter((name) => tables.some(({ source }) => source === name));
 
   return [
-    ...unmatched.map((text) => `An option in plan.json has no effect. ${text}.`),
-    ...outside.map(
-      (name) =>
-        `${name} stays in the plan, although "include" does not match it. To leave it out, run \`lastro migrate plan --update\` with --exclude.`,
-    ),
+    ...unmatched.map((text) => optionUnmatchedNotice({ text })),
+    ...outside.map((name) => tableStaysPlannedNotice({ name })),
   ];
 };
 
-const acceptanceNotices = ({ accepted, tables, views }: Plan): string[] => {
+const acceptanceUnknownNotice = defineNotice({
+  code: 'migrate.acceptance_unknown',
+  harmlessBecause: 'The entry accepts nothing, so every real finding still stops the proof.',
+  message: ({ finding }: { finding: string }) =>
+    `plan.json accepts ${finding}, which is no finding that this plan can accept. \`lastro migrate validate\` names those.`,
+});
+
+const acceptanceRepeatedNotice = defineNotice({
+  code: 'migrate.acceptance_repeated',
+  harmlessBecause: 'The finding is accepted either way.',
+  message: ({ finding }: { finding: string }) =>
+    `plan.json accepts ${finding} more than once. Only the first entry counts.`,
+});
+
+const acceptanceNotices = ({ accepted, tables, views }: Plan): Notice[] => {
   const subjects = tables.flatMap(({ source, columns }) =>
     columns.map((column) => `${source}.${column.source}`),
   );
@@ -88,17 +118,12 @@ const acceptanceNotices = ({ accepted, tables, views }: Plan): string[] => {
   return [
     ...findings
       .filter((finding) => !possible.has(finding) && !/^(key|collision|file|time-zone):/.test(finding))
-      .map(
-        (finding) =>
-          `plan.json accepts ${finding}, which is no finding that this plan can accept. \`lastro migrate validate\` names those.`,
-      ),
-    ...repeatedIn(findings).map(
-      (finding) => `plan.json accepts ${finding} more than once. Only the first entry counts.`,
-    ),
+      .map((finding) => acceptanceUnknownNotice({ finding })),
+    ...repeatedIn(findings).map((finding) => acceptanceRepeatedNotice({ finding })),
   ];
 };
 
-export const entryNotices = (plan: Plan, model: SourceModel): string[] => [
+export const entryNotices = (plan: Plan, model: SourceModel): Notice[] => [
   ...unappliedEntries(plan),
   ...optionNotices(plan, model),
   ...acceptanceNotices(plan),

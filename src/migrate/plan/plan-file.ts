@@ -4,8 +4,10 @@ import { ExpectedError } from '../../platform/errors.ts';
 import { readTextFile } from '../../platform/io/text-file.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { readJsonText } from '../../shared/json-text.ts';
+import type { OnNotice } from '../../shared/notice.ts';
 import { dateFormats } from '../tsql/language.ts';
 import { placeholderColumn } from '../tsql/names.ts';
+import { keyRepeatedNotice } from './notices.ts';
 
 const planColumn = z.strictObject({
   /** The column's name in the source database. */
@@ -152,7 +154,7 @@ export const schemasOf = ({ name, tables, views, sequences }: Plan): string[] =>
 ];
 
 /** Reads the plan of a folder. @throws ExpectedError naming each mistake */
-export const readPlan = async (folder: string, notify?: (notice: string) => void): Promise<Plan> => {
+export const readPlan = async (folder: string, notify?: OnNotice): Promise<Plan> => {
   const path = join(folder, planFile);
   const text = await readTextFile(path).catch(() => {
     throw new ExpectedError(`Cannot read ${path}. Create a plan with \`lastro migrate plan\``);
@@ -164,7 +166,7 @@ export const readPlan = async (folder: string, notify?: (notice: string) => void
     throw new ExpectedError(`${path} is not valid JSON: ${messageOf(error)}`);
   }
   for (const { pointer, message } of readJsonText(text).violations) {
-    notify?.(`${path}, at ${pointer}: ${message}. Only its last value counts.`);
+    notify?.(keyRepeatedNotice({ path, pointer, message }));
   }
 
   const { data, error } = planShape.safeParse(json);

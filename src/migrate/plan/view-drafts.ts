@@ -34,7 +34,7 @@ export const draftOf = (catalog: Catalog, parse: () => Query): Draft | undefined
     : { sql: query.sql, gaps: gaps.size, columns: query.columns.map(({ name }) => name) };
 };
 
-const causeOf = ({ error, awaited, lacksColumns }: Untranslated): string => {
+export const causeOf = ({ error, awaited, lacksColumns }: Untranslated): string => {
   const waits = `it waits for ${awaited.join(' and ')}`;
   if (lacksColumns && error.what.startsWith('the reference to')) {
     return `${waits}, whose columns the stand-in cannot compute`;

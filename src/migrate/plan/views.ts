@@ -17,7 +17,7 @@ import { type DraftedObject, isUnevaluated, type PlanColumn, type PlanView } fro
 import { waitComment } from './plan-folder.ts';
 import type { TableDesign } from './tables.ts';
 import { comparisonFinding, staysExempt, withComparison } from './view-comparison.ts';
-import { asComment, draftOf, draftText, manualFinding, type Untranslated } from './view-drafts.ts';
+import { asComment, causeOf, draftOf, draftText, manualFinding, type Untranslated } from './view-drafts.ts';
 import { viewFileNamer } from './view-files.ts';
 import { inputResolver, missingInputAdvice, missingInputs } from './view-inputs.ts';
 
@@ -26,6 +26,8 @@ export type ViewInput = { readonly object: SourceTable | SourceView; readonly re
 
 export type ViewDesign = {
   readonly item: Item;
+  /** Why the view must be written by hand, if it must. */
+  readonly untranslatedBecause?: string;
   /** The view's entry in the migration plan; undefined if the view is not migrated. */
   readonly view?: PlanView;
   readonly drafted?: DraftedObject;
@@ -154,6 +156,7 @@ const designOf = (
   if ('error' in query) {
     return {
       item: { kind: 'view', name, status: 'manual', finding: manualFinding(name, query, hasNoRows) },
+      untranslatedBecause: causeOf(query),
       ...(view.columns.length > 0 && { view: { ...view, manual: true }, drafted }),
       file: { path, text: `${draftText(head, query, comments)}\n\n${original}\n` },
       volatility: new Set(),

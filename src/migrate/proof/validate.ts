@@ -1,5 +1,6 @@
 import { ExpectedError } from '../../platform/errors.ts';
 import type { Tx } from '../../platform/postgres/pool.ts';
+import { noticeTexts } from '../../shared/notice.ts';
 import { countChanges } from '../copy/changes.ts';
 import { readCounters } from '../copy/counters.ts';
 import type { MigrateDeps, MigrateRequest } from '../copy/deps.ts';
@@ -119,7 +120,10 @@ export const requireApplied = async (
   { plan, files }: Pick<MigrateRequest, 'plan' | 'files'>,
 ): Promise<void> => {
   const changed = await changedFiles(target.pool, plan.name, [...files.before, ...files.after]);
-  const [reason] = [...unappliedEntries(plan), ...changed.map((path) => unappliedText(path, plan))];
+  const [reason] = [
+    ...noticeTexts(unappliedEntries(plan)),
+    ...changed.map((path) => unappliedText(path, plan)),
+  ];
   if (reason !== undefined) {
     throw new ExpectedError(`Nothing was signed. ${reason}`, 1);
   }

@@ -8,6 +8,7 @@ import { stagingPrefix } from '../copy/stage.ts';
 import { hashTable, haveSameRows } from '../copy/transform/hashes.ts';
 import type { Certificate, TransformedTable } from '../state/certificate.ts';
 import { printSettings, setLocally } from '../state/settings.ts';
+import { baselineNotStoredNotice } from './notices.ts';
 
 // The transformed tables as they were at the cutover, from which a rollback learns what the applications have changed.
 
@@ -57,9 +58,7 @@ export const savingBaseline = async <Result>(
   };
 
   const saving = save().catch((error: unknown) =>
-    notify?.(
-      `A rollback will save whole transformed tables, because their certified rows could not be stored: ${messageOf(error)}`,
-    ),
+    notify?.(baselineNotStoredNotice({ cause: messageOf(error) })),
   );
   await Promise.race([snapshot.promise, saving]);
   return work().finally(() => saving);

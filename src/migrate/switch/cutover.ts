@@ -34,7 +34,7 @@ import type { Proof } from '../state/record.ts';
 import { savingBaseline } from './baseline.ts';
 import { guardThaw, runHook } from './hooks.ts';
 import { proofOf, repeatSwitch, runSwitch } from './repeat.ts';
-import { requireStandstill, writtenSince } from './standstill.ts';
+import { AbandonedFreezeError, requireStandstill, writtenSince } from './standstill.ts';
 
 type CutoverRequest = MigrateRequest & {
   /** Shell commands that freeze and thaw the source. */
@@ -159,7 +159,7 @@ const within = async <Result>(
   let timer: NodeJS.Timeout | undefined;
   const late = new Promise<never>((_, reject) => {
     // setTimeout fires immediately for a delay above 2^31 - 1 ms.
-    timer = setTimeout(() => reject(new ExpectedError(words, 1)), Math.min(ms, 2 ** 31 - 1));
+    timer = setTimeout(() => reject(new AbandonedFreezeError(words)), Math.min(ms, 2 ** 31 - 1));
   });
   try {
     return await Promise.race([work, late]);
@@ -187,7 +187,7 @@ const proveFrozen = async (
     // Close the sessions on the source first: making it writable again needs exclusive access.
     sessions.abort(reason);
     await guard.thaw().catch((cause: unknown) => {
-      const before = messageOf(reason).replace('The source was thawed and nothing', 'Nothing');
+      const before = reason instanceof AbandonedFreezeError ? reason.withoutThaw : messageOf(reason);
       throw new ExpectedError(`${messageOf(cause)}. It was run after this failure: ${before}`, 1, { cause });
     });
     await advance(held, 'thaw');
@@ -205,7 +205,7 @@ const proveFrozen = async (
   }
   // The timeout starts only after the freeze command ends: a thaw that ran before it finished would leave the
   // source frozen.
-  const words = `The last changes took longer than ${request.maxFreezeMs / 1_000} s. The source was thawed and nothing was switched`;
+  const words = `The last changes took longer than ${request.maxFreezeMs / 1_000} s`;
   const frozen = await within(request.maxFreezeMs, words, { work: lastChanges(), otherwise: thaw });
   // After a real cutover the source stays frozen, so that a crash from here on can never leave both databases
   // writable.

@@ -17,6 +17,7 @@ import { missingTables } from '../state/objects.ts';
 import type { MigrationRecord, Proof } from '../state/record.ts';
 import { hashRows } from '../text/rows-hash.ts';
 import { runHook } from './hooks.ts';
+import { transformedTableChangedNotice } from './notices.ts';
 import { changeText, transformedChanges } from './transformed.ts';
 
 export type SwitchHooks = { readonly freeze: string; readonly switch: string };
@@ -119,7 +120,8 @@ export const repeatSwitch = async (
       1,
     );
   const { version, isReadOnly } = await requireSameSource(deps, held);
-  for (const change of await transformedChanges(deps.target, record)) deps.notify?.(`${changeText(change)}.`);
+  for (const change of await transformedChanges(deps.target, record))
+    deps.notify?.(transformedTableChangedNotice({ change: changeText(change) }));
   const written = request.acceptTargetChanges ? [] : await changedInTarget(deps, record);
   if (written.length > 0 && phase === 'switched') return false;
   if (written.length > 0)

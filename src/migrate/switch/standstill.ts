@@ -7,6 +7,18 @@ import { byName } from '../plan/model.ts';
 import type { Plan } from '../plan/plan-file.ts';
 import type { SqlServer } from '../sqlserver/connection.ts';
 
+/** A reason to thaw the source instead of switching. */
+export class AbandonedFreezeError extends ExpectedError {
+  /** What to report instead of `message` if the thaw fails. */
+  readonly withoutThaw: string;
+
+  constructor(reason: string, advice?: string) {
+    const wording = (outcome: string): string => [reason, outcome, advice].filter(Boolean).join('. ');
+    super(wording('The source was thawed and nothing was switched'), 1);
+    this.withoutThaw = wording('Nothing was switched');
+  }
+}
+
 /**
  * Returns the change-tracked tables that were written after a copy began. An incrementally copied table also
  * counts if its change tracking was reset, as TRUNCATE TABLE does. Writes to the other tables are detected by
@@ -37,9 +49,8 @@ export const requireStandstill = async (server: SqlServer, plan: Plan, copied: C
     .map(({ name }) => name);
   const written = new Set([...(await writtenSince(server, plan, copied)), ...advanced]);
   if (written.size === 0) return;
-  throw new ExpectedError(
-    `The freeze did not hold: ${[...written].join(', ')} changed after --freeze returned. ` +
-      'The source was thawed and nothing was switched. Check that the command stops every writer',
-    1,
+  throw new AbandonedFreezeError(
+    `The freeze did not hold: ${[...written].join(', ')} changed after --freeze returned`,
+    'Check that the command stops every writer',
   );
 };

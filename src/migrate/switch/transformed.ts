@@ -15,6 +15,7 @@ import { type MigrationRecord, readRecord } from '../state/record.ts';
 import { currentOutcome, readOutcome, recordOutcome } from '../state/transformation.ts';
 import { fileName } from '../tsql/names.ts';
 import { certifiedTables, writeChanges } from './baseline.ts';
+import { transformedTableReleasedNotice } from './notices.ts';
 
 // A transformation cannot be reversed, so what applications write to its tables has no way back to the source.
 
@@ -74,7 +75,7 @@ export const requireTransformedUnchanged = async (
 
   for (const change of changes) {
     const copy = isSaved(change) ? ', and `rollback --out` saved its rows' : '';
-    notify?.(`${changeText(change)}${copy}. The next run overwrites it.`);
+    notify?.(transformedTableReleasedNotice({ change: changeText(change), copy }));
   }
 };
 

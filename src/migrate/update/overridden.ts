@@ -1,6 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { Notice } from '../../shared/notice.ts';
 import type { Plan, PlanTable } from '../plan/plan-file.ts';
 import { targetName } from '../tsql/names.ts';
+import { caseKeptNotice, sourceValueRestoredNotice } from './notices.ts';
 
 // The edits of plan.json that an update does not take as decisions.
 
@@ -36,7 +38,7 @@ const hasOtherCase = ({ options, tables }: Plan): boolean => {
   return follows(!keepCase) && !follows(keepCase);
 };
 
-export const overriddenNotices = (earlier: Plan, updated: Plan): string[] => {
+export const overriddenNotices = (earlier: Plan, updated: Plan): Notice[] => {
   const restored = updated.tables.flatMap((table) => {
     const same = earlier.tables.find(({ source, model }) => source === table.source && model === table.model);
     return same ? restoredIn(same, table) : [];
@@ -45,14 +47,9 @@ export const overriddenNotices = (earlier: Plan, updated: Plan): string[] => {
     restored.push('source.collation');
   }
 
-  const notices = restored.map(
-    (what) =>
-      `The update took ${what} from the source, and not from plan.json. To change it in the target, edit ddl/.`,
-  );
+  const notices: Notice[] = restored.map((what) => sourceValueRestoredNotice({ what }));
   if (hasOtherCase(updated)) {
-    notices.push(
-      '"keepCase" renames no table or column that the plan already has. Edit their "target", or write a new plan with --into.',
-    );
+    notices.push(caseKeptNotice());
   }
   return notices;
 };

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import { ExpectedError } from '../../platform/errors.ts';
+import type { Notice } from '../../shared/notice.ts';
 import { decisionsIn } from '../plan/decisions.ts';
 import { type DesignOptions, designMigration, includedViewNotices } from '../plan/design.ts';
 import { unplannedTables } from '../plan/drift.ts';
@@ -92,7 +93,7 @@ export const replan = (
     given,
     paths,
   }: { model: SourceModel; routines: readonly RoutineFile[]; given: Given; paths: readonly string[] },
-): GeneratedPlan & { readonly notices: readonly string[] } => {
+): GeneratedPlan & { readonly notices: readonly Notice[] } => {
   requireSameDatabase(earlier, model);
   requireMatches(model, given);
   requireCommonTable(earlier, model, given);

@@ -2,19 +2,21 @@
 // adds nothing that could be the same data under another name.
 
 import { ExpectedError } from '../../platform/errors.ts';
+import type { Notice } from '../../shared/notice.ts';
 import { columnsAmong, type Decisions } from '../plan/decisions.ts';
 import type { Design } from '../plan/design.ts';
 import { unplannedTables } from '../plan/drift.ts';
 import { byName, nameOf, type SourceModel } from '../plan/model.ts';
 import type { Plan } from '../plan/plan-file.ts';
 import { matchesAny } from '../plan/selection.ts';
+import { columnsWithheldNotice, tableMayBeRenamedNotice } from './notices.ts';
 
 type Renames = {
   /** The new tables that may hold what was left out. */
   readonly doubted: readonly string[];
   /** The names of the columns that were left out of tables that have vanished. */
   readonly withheld: string[];
-  readonly notices: readonly string[];
+  readonly notices: readonly Notice[];
 };
 
 /** The tables that were removed from the plan or excluded by name, and that the source no longer has. */
@@ -48,10 +50,7 @@ export const followRenames = (plan: Plan, model: SourceModel, decisions: Decisio
   return {
     doubted: doubts.map(({ name }) => name),
     withheld: [...new Set([...(plan.generated?.withheld ?? []), ...vanished.map(({ column }) => column)])],
-    notices: doubts.map(
-      ({ name, suspects }) =>
-        `${name} is new, and may have the data of ${suspects.join(', ')}, which the plan left out. If you include it, review its columns in plan.json before a run.`,
-    ),
+    notices: doubts.map(({ name, suspects }) => tableMayBeRenamedNotice({ name, suspects })),
   };
 };
 
@@ -59,7 +58,7 @@ export const followRenames = (plan: Plan, model: SourceModel, decisions: Decisio
  * Says which new columns stay out of the plan, and how to add them.
  * @throws ExpectedError if that leaves a table without columns
  */
-export const withheldNotices = ({ tables }: Design, decisions: Decisions): string[] =>
+export const withheldNotices = ({ tables }: Design, decisions: Decisions): Notice[] =>
   tables.flatMap(({ table: { source, columns }, drafted }) => {
     const decision = decisions.objects.get(source);
     const names = columnsAmong(drafted.columns ?? [], (decision ?? decisions).withheld ?? []);
@@ -76,5 +75,5 @@ export const withheldNotices = ({ tables }: Design, decisions: Decisions): strin
         : ', which has no other column. Leave it out with --exclude, or update without it and then edit generated.withheld in plan.json';
       throw new ExpectedError(`${cause}${advice}`);
     }
-    return `${cause}. So these new columns stay out: ${names.join(', ')}. To copy one, delete its name from ${list}, and update again.`;
+    return columnsWithheldNotice({ cause, names, list });
   });

@@ -1,14 +1,15 @@
 import type { CliContext } from '../../platform/cli/context.ts';
+import { defineNotice, type Notice } from '../../shared/notice.ts';
 import { isUndeclared, loadModels, readDefinition } from '../definition/registry.ts';
 import { loadWithCutOff } from '../versions/cut-off.ts';
 import { unappliedEdits } from '../versions/unapplied-edits.ts';
 import { loadArtefact, type Version } from '../versions/versions.ts';
-import { undeclaredText } from '../warnings.ts';
+import { championUndeclaredNotice } from '../warnings.ts';
 import { statedCutOff } from './gate.ts';
 
-const warn = ({ stderr }: CliContext, text: string | undefined): void => {
-  if (text !== undefined) {
-    stderr.write(`warning: ${text}\n`);
+const warn = ({ stderr }: CliContext, notice: Notice | undefined): void => {
+  if (notice) {
+    stderr.write(`warning: ${notice.message}\n`);
   }
 };
 
@@ -26,9 +27,26 @@ export const warnOfMissingFile = async (
 ): Promise<void> => {
   const { LASTRO_MODELS, LASTRO_HOME } = context.config();
   if (isUndeclared(await loadModels(LASTRO_MODELS, LASTRO_HOME), name)) {
-    warn(context, undeclaredText(name, champion));
+    warn(context, championUndeclaredNotice({ model: name, champion }));
   }
 };
+
+const manualCutOffKeptNotice = defineNotice({
+  code: 'models.manual_cut_off_kept',
+  harmlessBecause: 'The cut-off in force is the one that a person last set.',
+  message: ({
+    number,
+    inForce,
+    stated,
+    model,
+  }: {
+    number: number;
+    inForce: number;
+    stated: string;
+    model: string;
+  }) =>
+    `version ${number} keeps a cut-off of ${inForce} points that was set by hand, although its definition states ${stated}; to return to that, run \`lastro model cut-off ${model} ${stated}\` once it is the champion`,
+});
 
 /** Warns if a version has, or would inherit, another cut-off than its definition states. */
 export const warnOfManualCutOff = async (context: CliContext, { model, number }: Version): Promise<void> => {
@@ -40,8 +58,5 @@ export const warnOfManualCutOff = async (context: CliContext, { model, number }:
   }
 
   const stated = statedCutOff(probability === undefined ? from : { probability });
-  warn(
-    context,
-    `version ${number} keeps a cut-off of ${inForce} points that was set by hand, although its definition states ${stated}; to return to that, run \`lastro model cut-off ${model} ${stated}\` once it is the champion`,
-  );
+  warn(context, manualCutOffKeptNotice({ number, inForce, stated, model }));
 };

@@ -9,6 +9,7 @@ import { writeOutputFile } from '../../platform/io/output-file.ts';
 import { requireReconciled } from '../../platform/journal/command-check.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { installationSecret } from '../../platform/security/installation-secrets.ts';
+import { printNotices } from '../../shared/notice.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { type BatchRequest, type BatchResult, scoreBatch } from '../batch/score-batch.ts';
 import { openModelDeps } from '../dependencies.ts';
@@ -173,7 +174,7 @@ export const scoreCommand = async (
     const engine = withFileReader(deps.engine, {
       workFolder: () => workFolder(context.config().LASTRO_HOME),
       reader: {},
-      notice: (text) => void context.stderr.write(`${text}\n`),
+      notice: printNotices(context.stderr),
     });
     const counts = await scoreBatch(
       { ...deps, engine },

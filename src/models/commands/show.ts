@@ -1,6 +1,6 @@
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { explainBrokenFile } from '../../platform/cli/declared-files.ts';
-import { formatWarning } from '../../platform/cli/definition-warnings.ts';
+import { locateWarning } from '../../platform/cli/definition-warnings.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { loadModels } from '../definition/registry.ts';
@@ -129,7 +129,7 @@ export const listCommand = async (context: CliContext, { json }: { json?: boolea
     { listed, broken },
     { db: pool, folder: LASTRO_MODELS ?? 'models' },
   )) {
-    context.stderr.write(`warning: ${formatWarning(warning)}\n`);
+    context.stderr.write(`warning: ${locateWarning(warning).message}\n`);
   }
 
   const rows = await Promise.all(

@@ -64,7 +64,7 @@ export const trainCommand = async (
   await withOpened(openModelDeps(context), async (deps) => {
     const model = modelNamed(deps.catalogue, name);
     for (const warning of ignoredFields(model)) {
-      context.stderr.write(`warning: ${warning}\n`);
+      context.stderr.write(`warning: ${warning.message}\n`);
     }
 
     const { signal } = context;

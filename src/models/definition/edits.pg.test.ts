@@ -30,7 +30,7 @@ const promote = (person: string, name: string, number: number) =>
 
 const warningsOn = async (name: string) => {
   const warnings = await modelWarnings(await loadModels(desk.folder), { db: desk.db, folder: desk.folder });
-  return warnings.map(({ text }) => text).filter((text) => text.includes(` ${name}`));
+  return warnings.map(({ notice }) => notice.message).filter((text) => text.includes(` ${name}`));
 };
 
 /** Stores a version of the edited definition without training it. */

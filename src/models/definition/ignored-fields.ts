@@ -1,6 +1,13 @@
+import type { Notice } from '../../shared/notice.ts';
 import { groupsOf, knockOutsOf, type ModelDeclaration } from './declaration.ts';
 import { errorsOf } from './define.ts';
 import { featureNames } from './features.ts';
+import {
+  declarationInvalidNotice,
+  explorationLimitUnusedNotice,
+  featuresUnusedNotice,
+  variableOptionUnusedNotice,
+} from './notices.ts';
 
 const ignoredInVariable = ({
   kind,
@@ -26,20 +33,20 @@ const ignoredInVariable = ({
  * Returns a line for each field of a definition that has no effect. It also repeats the checks of `defineModel`, whose
  * result a file may have changed.
  */
-export const ignoredFields = (declaration: ModelDeclaration): string[] => {
+export const ignoredFields = (declaration: ModelDeclaration): Notice[] => {
   const { variables, features, approve, weight } = declaration;
   const tested = knockOutsOf(declaration).map(({ field }) => field);
   const used = [...Object.keys(variables), ...groupsOf(declaration), ...tested, weight];
   const limitsNothing = approve.exploreUpToCents !== undefined && approve.explore === undefined;
 
   return [
-    ...errorsOf(declaration),
+    ...errorsOf(declaration).map((error) => declarationInvalidNotice({ error })),
     ...Object.entries(variables).flatMap(([name, variable]) =>
-      ignoredInVariable(variable).map((text) => `variables.${name}.${text}`),
+      ignoredInVariable(variable).map((text) => variableOptionUnusedNotice({ name, text })),
     ),
-    ...(limitsNothing ? ['approve.exploreUpToCents has no effect without `explore`'] : []),
+    ...(limitsNothing ? [explorationLimitUnusedNotice()] : []),
     ...(featureNames(features).some((name) => used.includes(name)) || features === undefined
       ? []
-      : ['features has no effect, because `variables` lists none of their values']),
+      : [featuresUnusedNotice()]),
   ];
 };

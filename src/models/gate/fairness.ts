@@ -8,6 +8,7 @@ import {
   type Validation,
 } from '../training/validation.ts';
 import type { Objection } from '../versions/objection-wording.ts';
+import type { GateNotice } from './notices.ts';
 
 /**
  * The minimum applications in a segment. Below this, its approval rate is too uncertain to be the reference
@@ -65,7 +66,7 @@ export const fairnessObjections = ({ groups }: Validation, cutOff: number): Obje
 export const uncheckedGroupNotices = (
   candidate: ModelDeclaration,
   champion: { readonly number: number; readonly declaration: ModelDeclaration },
-): Objection[] =>
+): GateNotice[] =>
   fairnessGroupsOf(champion.declaration)
     .filter((group) => !fairnessGroupsOf(candidate).includes(group))
     .map((subject) => ({ code: 'unchecked-group', subject, champion: champion.number }));

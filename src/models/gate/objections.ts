@@ -16,6 +16,7 @@ import { type Callers, callersOf } from './callers.ts';
 import { type Pairing, readPairing } from './comparisons.ts';
 import { fairnessObjections, uncheckedGroupNotices } from './fairness.ts';
 import { gate, type Trial } from './gate.ts';
+import type { GateNotice } from './notices.ts';
 import { smallCalibrationNotices } from './small-calibration.ts';
 import { variableNotices, variableObjections } from './variables.ts';
 
@@ -61,7 +62,7 @@ export type Verdict = {
   /** Objections that were overruled for the champion, of which this version is a rewording. They stay overruled. */
   readonly settled: Objection[];
   /** Findings that do not prevent a promotion. */
-  readonly notices: Objection[];
+  readonly notices: GateNotice[];
   /** The champion that the version would replace, if there is one. */
   readonly champion: number | undefined;
   readonly pairing: Pairing | undefined;
@@ -92,7 +93,10 @@ const examine = async (db: Db, version: Version, isAutomatic: boolean): Promise<
   const artefact = await loadWithCutOff(db, model, number);
   const validation = await readValidation(db, version);
 
-  const notices = [...variableNotices(artefact, declaration, evaluation), ...(evaluation.unmatched ?? [])];
+  const notices: GateNotice[] = [
+    ...variableNotices(artefact, declaration, evaluation),
+    ...(evaluation.unmatched ?? []),
+  ];
   const { defaultsKnownUntil = version.asOf } = evaluation;
   if (areDefaultsLate(defaultsKnownUntil, version.asOf)) {
     notices.push({ code: 'late-defaults', knownUntil: defaultsKnownUntil });

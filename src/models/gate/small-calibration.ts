@@ -5,7 +5,7 @@ import { peopleOf, totalOf } from '../scorecard/counts.ts';
 import type { Artefact } from '../training/artefact.ts';
 import type { Evaluation } from '../training/evaluation.ts';
 import type { Validation } from '../training/validation.ts';
-import type { Objection } from '../versions/objection-wording.ts';
+import type { GateNotice } from './notices.ts';
 
 /** Estimates the defaults in the calibration of a version that did not record them. */
 const estimateDefaults = (
@@ -32,7 +32,7 @@ export const smallCalibrationNotices = (
   artefact: Artefact,
   evaluation: Evaluation,
   validation: Validation | undefined,
-): Objection[] => {
+): GateNotice[] => {
   const sample = evaluation.calibrationSample;
   const defaults =
     (sample?.afterChange ?? sample)?.defaults ?? estimateDefaults(artefact, evaluation, validation);

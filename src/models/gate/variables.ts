@@ -12,6 +12,7 @@ import {
 import type { Artefact } from '../training/artefact.ts';
 import type { Evaluation } from '../training/evaluation.ts';
 import type { Objection } from '../versions/objection-wording.ts';
+import type { GateNotice } from './notices.ts';
 
 // These limits are judgement calls, set well above the values that credit application data usually reach.
 const maxAuc = 0.97;
@@ -104,8 +105,8 @@ export const variableNotices = (
   { card }: Artefact,
   { variables, features, applications }: Pick<ModelDeclaration, 'variables' | 'features' | 'applications'>,
   { diagnostics, candidates = [], filledLater = [] }: Evaluation,
-): Objection[] => {
-  const notices: Objection[] = [];
+): GateNotice[] => {
+  const notices: GateNotice[] = [];
   for (const { variables: pair, value } of diagnostics?.regression?.correlations ?? [])
     if (Math.abs(value) > maxCorrelation)
       notices.push({ code: 'duplicates', variables: pair, correlation: value });

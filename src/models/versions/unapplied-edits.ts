@@ -2,6 +2,7 @@
 
 import { readFile } from 'node:fs/promises';
 import type { Db } from '../../platform/postgres/pool.ts';
+import { defineNotice, type Notice } from '../../shared/notice.ts';
 import type { ModelDeclaration } from '../definition/declaration.ts';
 import { differencesOf, isWording } from '../definition/differences.ts';
 import { findVersion, listVersions, loadArtefact, readProvenance, type Version } from './versions.ts';
@@ -33,12 +34,31 @@ const remedyFor = async (db: Db, current: ModelDeclaration, fields: readonly str
   return `run \`lastro model ${fields.every(isWording) ? 'reword' : 'train'} ${name}\` and promote the new version`;
 };
 
+const editsUnappliedNotice = defineNotice({
+  code: 'models.edits_unapplied',
+  harmlessBecause: 'A version decides as it was trained and approved, and only a new version takes an edit.',
+  message: ({
+    number,
+    name,
+    fields,
+    remedy,
+    note,
+  }: {
+    number: number;
+    name: string;
+    fields: readonly string[];
+    remedy: string;
+    note: string;
+  }) =>
+    `version ${number} of ${name} was trained without the edits of ${fields.join(', ')}; to apply them, ${remedy}${note}`,
+});
+
 /** Says which edits of the definition a version lacks, and how to apply them. Undefined if it lacks none. */
 export const unappliedEdits = async (
   db: Db,
   current: ModelDeclaration,
   number: number,
-): Promise<string | undefined> => {
+): Promise<Notice | undefined> => {
   const fields = await editedFields(db, current, await findVersion(db, current.name, String(number)));
   if (fields.length === 0) {
     return undefined;
@@ -47,5 +67,5 @@ export const unappliedEdits = async (
   const remedy = await remedyFor(db, current, fields);
   const isRuleNew = fields.includes('promote') && current.promote === 'two_people';
   const note = isRuleNew ? '. Until then, two people are needed only where this file can be read' : '';
-  return `version ${number} of ${current.name} was trained without the edits of ${fields.join(', ')}; to apply them, ${remedy}${note}`;
+  return editsUnappliedNotice({ number, name: current.name, fields, remedy, note });
 };

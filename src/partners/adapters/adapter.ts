@@ -1,3 +1,4 @@
+import type { Notice } from '../../shared/notice.ts';
 import { unknownOptions } from '../../shared/unknown-options.ts';
 import type {
   Arrival,
@@ -12,6 +13,7 @@ import type {
 } from '../contract.ts';
 import type { AreaParameters } from '../parameters.ts';
 import type { ReferenceData } from '../reference-data.ts';
+import { exampleOptionUnknownNotice } from './notices.ts';
 
 /** A company's powers in the form of quorum contract version 2, with every person named by CPF. */
 export type AdapterPowers = Pick<CompanyPowers, 'groups' | 'rules'> &
@@ -93,7 +95,7 @@ export type PartnerAdapter<Name extends Operation = Operation> = {
   ask(input: Input<Name>, http: PartnerHttp): Promise<Output<Name>>;
   readonly examples: readonly AdapterExample<Name>[];
   /** What the definition says without effect. */
-  readonly warnings?: readonly string[];
+  readonly warnings?: readonly Notice[];
 };
 
 /** The input of `notify` has many optional fields, and is not compared. */
@@ -108,7 +110,7 @@ const inputFields: { readonly [Name in Operation]?: readonly (keyof Input<Name>)
   arrivals: ['ids'],
 };
 
-const exampleWarnings = (
+const unknownExampleOptions = (
   operation: Operation,
   example: AdapterExample<Operation>,
   index: number,
@@ -142,7 +144,7 @@ export const definePartnerAdapter = <Name extends Operation>(
   const warnings = [
     ...unknownOptions('definePartnerAdapter', options, ['examples']),
     // Node runs a definition without checking its types.
-    ...[examples].flat().flatMap((example, index) => exampleWarnings(operation, example, index)),
-  ];
+    ...[examples].flat().flatMap((example, index) => unknownExampleOptions(operation, example, index)),
+  ].map((problem) => exampleOptionUnknownNotice({ problem }));
   return { kind: 'lastro.partner-adapter', operation, ask, examples, warnings };
 };

@@ -1,4 +1,5 @@
 // @module-tag slow
+
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -8,6 +9,7 @@ import { runCommand } from '../../../test/services/builders/command-line.ts';
 import { startGateway } from '../../../test/services/servers/gateway.ts';
 import { checkPartnerAdapter, definePartnerAdapter } from '../../library/partners.ts';
 import { silentLog } from '../../platform/log.ts';
+import { noticeTexts } from '../../shared/notice.ts';
 import { register } from '../cli.ts';
 import { loadAdapters, openPartners } from '../partners.ts';
 import { partnerOf } from './adapter.ts';
@@ -219,7 +221,7 @@ it("names a partner's operations that are left on the built-in protocol", async 
   });
 
   expect(stdout).toContain('lastro partner new civilRecords');
-  expect(builtInNotices(await loadAdapters(folder))).toContainEqual(
+  expect(noticeTexts(builtInNotices(await loadAdapters(folder)))).toContainEqual(
     expect.stringContaining('civilRecords has no adapter'),
   );
 

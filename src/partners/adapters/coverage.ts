@@ -1,9 +1,11 @@
 import { optionalOperations } from '../../platform/connections/definition.ts';
+import type { Notice } from '../../shared/notice.ts';
 import type { PartnerConnections } from '../connection.ts';
 import type { PartnerName } from '../contract.ts';
 import { type Operation, partnerOf } from './adapter.ts';
 import { isLacking } from './lacking.ts';
 import type { Adapters } from './load.ts';
+import { builtInProtocolNotice } from './notices.ts';
 
 const operations = Object.keys(partnerOf) as Operation[];
 
@@ -26,7 +28,7 @@ export const builtInNotices = (
   adapters: Adapters,
   connections?: PartnerConnections,
   served: readonly PartnerName[] = [],
-): string[] => {
+): Notice[] => {
   const serviceOf = (operation: Operation): string =>
     connections?.[partnerOf[operation]]?.url ?? partnerOf[operation];
   const adapted = new Set(operations.filter((operation) => adapters[operation]).map(serviceOf));
@@ -34,8 +36,7 @@ export const builtInNotices = (
   return operations
     .filter((operation) => !adapters[operation] && !isLacking(connections, operation))
     .filter((operation) => !served.includes(partnerOf[operation]) && adapted.has(serviceOf(operation)))
-    .map((operation) => {
-      const notice = `${operation} has no adapter, so ${partnerOf[operation]} is called in the built-in protocol; to add one, run \`lastro partner new ${operation}\``;
-      return [notice, ...lackingAdvice(operation)].join('. ');
-    });
+    .map((operation) =>
+      builtInProtocolNotice({ operation, partner: partnerOf[operation], advice: lackingAdvice(operation) }),
+    );
 };

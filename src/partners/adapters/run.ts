@@ -1,5 +1,6 @@
 import { hash } from 'node:crypto';
 import { unlessAborted } from '../../platform/concurrency.ts';
+import type { OnNotice } from '../../shared/notice.ts';
 import { unknownOptions } from '../../shared/unknown-options.ts';
 import type { Channel } from '../channel.ts';
 import type { Call, PartnerResult, RecordedResult } from '../contract.ts';
@@ -13,6 +14,7 @@ import {
   type PartnerRequestOptions,
   partnerOf,
 } from './adapter.ts';
+import { requestOptionUnknownNotice } from './notices.ts';
 import { readOutput, type Value } from './outputs.ts';
 
 /** Limits of one operation: a page loop that never ends must not hold a worker. */
@@ -67,7 +69,7 @@ export const runAdapter = async <Name extends Operation>(
   adapter: PartnerAdapter<Name>,
   input: Input<Name>,
   send: (exchange: Exchange) => Promise<Reply>,
-  warn?: (text: string) => void,
+  warn?: OnNotice,
 ): Promise<{ value: Value<Name>; output: unknown; recorded: Recorded[] }> => {
   const partner = partnerOf[adapter.operation];
   const deadline = AbortSignal.timeout(limits.ms);
@@ -102,7 +104,9 @@ export const runAdapter = async <Name extends Operation>(
     options: PartnerRequestOptions = {},
   ) => {
     if (warn) {
-      unknownOptions(`http.${method.toLowerCase()}`, options, requestOptions).forEach(warn);
+      for (const problem of unknownOptions(`http.${method.toLowerCase()}`, options, requestOptions)) {
+        warn(requestOptionUnknownNotice({ problem }));
+      }
     }
 
     const response = request(exchangeOf(method, path, body, options));

@@ -7,6 +7,7 @@ import { transaction } from '../../platform/postgres/pool.ts';
 import { openScreening } from '../../platform/privacy/screening.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
 import { newId } from '../../shared/ids.ts';
+import { type NoticeText, noticeTexts } from '../../shared/notice.ts';
 import type { CustomSource, HttpSource, Pipeline, SourcePage } from '../definition/declaration.ts';
 import { type FetchedAs, fetchedAs } from '../definition/fetched-as.ts';
 import { requestBody } from '../definition/http-requests.ts';
@@ -289,7 +290,7 @@ const openBatch = (deps: CaptureDeps, { pipeline, fence, runId }: CaptureRequest
     const change = { table: bronzeTable(pipeline.name), append: [...files.values()] };
     await commit(deps, { fence, id: `${runId}-${facts.setId}-${flushes}` }, [change], async (tx) => {
       await indexCaptures(tx, { facts, captures: batch, same, files });
-      notices.push(...(await screening.record(tx, change.table)));
+      notices.push(...noticeTexts(await screening.record(tx, change.table)));
       await advanceSet(tx, facts.setId, {
         progress,
         watermark: seen.watermark,
@@ -305,7 +306,7 @@ const openBatch = (deps: CaptureDeps, { pipeline, fence, runId }: CaptureRequest
   let flushes = 0;
   let watermark: string | null = null;
   let completedAt = deps.clock();
-  const notices: string[] = [];
+  const notices: NoticeText[] = [];
   const totals = { calls: 0, bytes: 0 };
   return {
     add: (request: number, range: RangeRequest, capture: Capture): void => {

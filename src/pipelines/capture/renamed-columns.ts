@@ -1,6 +1,7 @@
 import { currentSchema, findTable, type Lake, type Table } from '../../lake/lake.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { databaseKind } from '../../shared/database-url.ts';
+import { defineNotice, type OnNotice } from '../../shared/notice.ts';
 import { sourceFields } from '../definition/column-rules.ts';
 import type { Pipeline, SourcePage } from '../definition/declaration.ts';
 import { PipelineError } from '../errors.ts';
@@ -26,7 +27,7 @@ export type RenameDeps = {
   readonly lake: Lake;
   /** Asks a MySQL source whether its new column is another one than the old. Without it, the read stops. */
   readonly isReplacedColumn?: (suspected: SuspectedRename) => Promise<boolean>;
-  readonly notice?: (message: string) => void;
+  readonly notice?: OnNotice;
 };
 
 /** Finds the names that are gone, and whose identity a new name has. */
@@ -56,6 +57,13 @@ const renamedError = (pipeline: string, renames: readonly Rename[], isCertain: b
  * @throws PipelineError
  */
 type RequireKnownNames = (page: Pick<SourcePage, 'address' | 'layout'>, first: Layout) => Promise<void>;
+
+const columnNotRenamedNotice = defineNotice({
+  code: 'pipelines.column_not_renamed',
+  harmlessBecause: 'The values were compared and show no rename, and bronze keeps both fields.',
+  message: ({ name, to, from }: { name: string; to: string; from: string }) =>
+    `${name}: ${to} is read as a new column, because it has none of the values of ${from}`,
+});
 
 /**
  * Returns a check that stops a read if the database has renamed a column that silver stores. Otherwise that column would
@@ -96,7 +104,7 @@ export const watchColumnNames = (
 
       if (isReplaced) {
         replaced.add(from);
-        deps.notice?.(`${name}: ${to} is read as a new column, because it has none of the values of ${from}`);
+        deps.notice?.(columnNotRenamedNotice({ name, to, from }));
       } else {
         lost.push({ from, to });
       }

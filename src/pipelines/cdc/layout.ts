@@ -1,5 +1,7 @@
 /** Changes to a table that PostgreSQL's log does not announce. */
+
 import type { Db } from '../../platform/postgres/pool.ts';
+import { defineNotice, type Notice } from '../../shared/notice.ts';
 import { parseTable, pgTable } from '../database/pg-table.ts';
 import type { SourceTable } from '../database/source-table.ts';
 
@@ -26,11 +28,18 @@ export const listPartitions = async (db: Db, table: string): Promise<string[]> =
   return rows.map(({ name }) => name);
 };
 
+const partitionsLostNotice = defineNotice({
+  code: 'pipelines.partitions_lost',
+  harmlessBecause: 'The source sent no deletion of these rows, so silver keeps them.',
+  message: ({ lost }: { lost: readonly string[] }) =>
+    `partitions that the table no longer has: ${lost.join(', ')}; their rows stay in silver until pipeline backfill --remove-missing`,
+});
+
 export const lostPartitionsNotice = (
   current: readonly string[],
   before: readonly string[] = [],
-): string | undefined => {
+): Notice | undefined => {
   const lost = before.filter((name) => !current.includes(name));
   if (lost.length === 0) return undefined;
-  return `partitions that the table no longer has: ${lost.join(', ')}; their rows stay in silver until pipeline backfill --remove-missing`;
+  return partitionsLostNotice({ lost });
 };

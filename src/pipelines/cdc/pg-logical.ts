@@ -1,6 +1,7 @@
 import { withPostgres } from '../../platform/databases/postgres/connection.ts';
 import { formatLsn, parseLsn } from '../../platform/postgres/lsn.ts';
 import type { Effects } from '../../shared/edit-effect.ts';
+import { noticeText } from '../../shared/notice.ts';
 import { unknownOptions } from '../../shared/unknown-options.ts';
 import { parseTable } from '../database/pg-table.ts';
 import { databaseSettings } from '../database/request-settings.ts';
@@ -213,14 +214,22 @@ export const pgLogicalSource = (options: LogicalSourceOptions): CustomSource => 
       const { columns, readsAll, notice } = columnChanges(described, knownColumns);
       const partitions = await withPostgres(reading.url, (db) => listPartitions(db, options.table));
       const layout = { ...tableLayout(described), partitions };
-      const notices = [notice, lostPartitionsNotice(partitions, knownLayout?.partitions)].filter(Boolean);
+      const notices = [notice, lostPartitionsNotice(partitions, knownLayout?.partitions)].filter(
+        (each) => each !== undefined,
+      );
 
       const first: Next = before
         ? { ...logFrom(start, await withPostgres(reading.url, currentPosition)), thenTable: readsAll }
         : { phase: 'table', after: null, from: formatPosition(start) };
       // Only a pipeline's first read reports them, so that a table without these columns stays as it is.
       const types = before ? undefined : transactionFields.map((field) => [field, 'string'] as const);
-      return { ...(await pageAt(first)), columns, types, layout, notice: notices.join('; ') || undefined };
+      return {
+        ...(await pageAt(first)),
+        columns,
+        types,
+        layout,
+        notice: notices.length > 0 ? noticeText(...notices) : undefined,
+      };
     },
     readTable: (request) =>
       readingFor(request).open(async (table) => {

@@ -10,6 +10,7 @@ import { type CliContext, write, writeOutput } from '../../platform/cli/context.
 import { ExpectedError } from '../../platform/errors.ts';
 import { keptOutWindows } from '../../platform/ledger/kept-out.ts';
 import { messageOf } from '../../shared/errors.ts';
+import { defineNotice, type Notice } from '../../shared/notice.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { typedDate, typedInstant } from '../../shared/written/date.ts';
 import { startOf } from '../../shared/zones.ts';
@@ -206,15 +207,19 @@ const showLookback = async (
   );
 };
 
+const backfillRebuildsNotice = defineNotice({
+  code: 'pipelines.backfill_rebuilds',
+  harmlessBecause: "The table is rebuilt from the user's own definition, and bronze is unchanged.",
+  message: ({ table }: { table: string }) =>
+    `The definition of ${table} differs from the stored one, so a backfill rebuilds all of ${table} with it; see \`lastro plan\`.`,
+});
+
 /** A backfill applies the definition at hand, which may be an edit that nobody has merged. */
-const definitionNotices = async ({ pool }: PipelineDeps, pipeline: Pipeline): Promise<string[]> => {
+const definitionNotices = async ({ pool }: PipelineDeps, pipeline: Pipeline): Promise<Notice[]> => {
   const changed = (await isModelChanged(pool, pipeline)) ? [silverTable(pipeline.name)] : [];
   changed.push(...(await changedGold(pool, pipeline)).map(goldTable));
 
-  return changed.map(
-    (table) =>
-      `The definition of ${table} differs from the stored one, so a backfill rebuilds all of ${table} with it; see \`lastro plan\`.`,
-  );
+  return changed.map((table) => backfillRebuildsNotice({ table }));
 };
 
 type Backfill = { readonly windows: DueWindow[] } & Pick<RunOptions, 'lostKeys'>;
@@ -272,7 +277,7 @@ export const backfillCommand = (context: CliContext, name: string, options: Back
       options,
     );
     for (const notice of await definitionNotices(deps, pipeline))
-      await write(options.json ? context.stderr : context.stdout, `${notice}\n`);
+      await write(options.json ? context.stderr : context.stdout, `${notice.message}\n`);
 
     const lookback = await showLookback(deps, pipeline, windows);
     if (options.dryRun) {

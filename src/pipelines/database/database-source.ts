@@ -3,6 +3,7 @@ import type { SourceColumn } from '../../platform/databases/relation.ts';
 import { isSourceZone, sourceZoneExpected } from '../../platform/databases/zone.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import type { Effects } from '../../shared/edit-effect.ts';
+import { noticeText } from '../../shared/notice.ts';
 import type { CustomSource, SourcePage } from '../definition/declaration.ts';
 import { beginSnapshot, snapshotIn } from './first-read.ts';
 import { databaseSettings } from './request-settings.ts';
@@ -129,7 +130,7 @@ const firstChangesPage = async (
   const cursor = columnNamed(table, name);
   await requireCursorValues(table, cursor);
 
-  const { columns, readsAll, notice } = columnChanges(table, knownColumns);
+  const { columns, readsAll, notice } = columnChanges(table, knownColumns, !nativeTypes);
   // A time in the future would hide every change before it, so it is no watermark.
   const isTime = /^(date|timestamp)/.test(cursor.type);
   const [[ahead] = []] =
@@ -153,12 +154,11 @@ const firstChangesPage = async (
     latest != null &&
     !(await hasRows(table, `${cursor.orderSql} < ${cursor.literal(start)}`));
 
-  const advice = nativeTypes ? '' : '; a new one is text until silver.columns declares its type';
   return {
     ...(await readPage(table, options, { after: null, start })),
     watermark: latest ?? since ?? undefined,
     columns,
-    notice: notice && notice + advice,
+    notice: notice && noticeText(notice),
     isEveryRow,
   };
 };

@@ -1,6 +1,8 @@
 /** The silver types of a source table's columns, and how those columns have changed. */
+
 import { fittingDecimal } from '../../platform/columns/database-type.ts';
 import type { SourceColumn } from '../../platform/databases/relation.ts';
+import { defineNotice, type Notice } from '../../shared/notice.ts';
 import type { SilverColumn, SourcePage } from '../definition/declaration.ts';
 import type { SourceRecord, SourceTable } from './source-table.ts';
 
@@ -26,6 +28,21 @@ export const silverType = (
   return fittingDecimal(whole, mayGrow ? Math.max(scale, quotientScale) : scale);
 };
 
+const allRowsReadNotice = defineNotice({
+  code: 'pipelines.all_rows_read',
+  harmlessBecause: 'Reading every row gives the new columns their values, and only takes longer.',
+  message: ({
+    name,
+    changed,
+    areNewColumnsText,
+  }: {
+    name: string;
+    changed: readonly string[];
+    areNewColumnsText: boolean;
+  }) =>
+    `all rows were read again, because ${name} has new or changed columns: ${changed.join(', ')}${areNewColumnsText ? '; a new one is text until silver.columns declares its type' : ''}`,
+});
+
 /**
  * Compares the table's columns with those of the previous read. A new or retyped column changes rows without any sign
  * in a cursor or a log, so all rows must be read again.
@@ -33,12 +50,13 @@ export const silverType = (
 export const columnChanges = (
   table: SourceTable,
   known: readonly string[] | undefined,
-): { columns: string[]; readsAll: boolean; notice: string | undefined } => {
+  areNewColumnsText = false,
+): { columns: string[]; readsAll: boolean; notice: Notice | undefined } => {
   const columns = table.columns.map(({ name, sourceType }) => `${name} ${sourceType}`);
   const changed = known ? columns.filter((column) => !known.includes(column)) : [];
   const notice =
     known?.length && changed.length > 0
-      ? `all rows were read again, because ${table.name} has new or changed columns: ${changed.join(', ')}`
+      ? allRowsReadNotice({ name: table.name, changed, areNewColumnsText })
       : undefined;
   return { columns, readsAll: changed.length > 0, notice };
 };

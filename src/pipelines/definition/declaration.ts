@@ -2,6 +2,7 @@ import type { z } from 'zod';
 import type { Dialect, Personal, PrimitiveType, Readers } from '../../lake/lake.ts';
 import type { DatabaseType } from '../../platform/columns/database-type.ts';
 import type { Leniency } from '../../platform/columns/rule.ts';
+import type { NoticeText } from '../../shared/notice.ts';
 import type { Incremental, JsonBody, Pagination, ParentRequest } from './http-requests.ts';
 
 export type { Incremental, Pagination, ParentRequest };
@@ -125,7 +126,7 @@ export type SourcePage = {
     }[];
   };
   /** A line for the run's report. */
-  readonly notice?: string;
+  readonly notice?: NoticeText;
 };
 
 /**

@@ -1,5 +1,6 @@
 import type { Window } from '../../platform/ledger/ledger.ts';
 import type { Db, Tx } from '../../platform/postgres/pool.ts';
+import type { NoticeText } from '../../shared/notice.ts';
 import type { Pipeline, SilverColumn, Slice, SourcePage } from '../definition/declaration.ts';
 import type { FetchedAs } from '../definition/fetched-as.ts';
 import { type CadenceName, returnsChanges } from '../definition/windows.ts';
@@ -28,7 +29,7 @@ export type Progress = PageState & {
    */
   readonly partial?: string | undefined;
   /** A doubt about where the list ended, for the run's report. */
-  readonly notice?: string | undefined;
+  readonly notice?: NoticeText | undefined;
   /** For a source that returns only changes: true if this extraction has every row anyway. */
   readonly isEveryRow?: boolean | undefined;
   readonly snapshotRows?: SourcePage['snapshotRows'] | undefined;
@@ -329,5 +330,5 @@ export type Captured = {
   readonly calls: number;
   readonly bytes: number;
   readonly resumed: boolean;
-  readonly notices?: readonly string[];
+  readonly notices?: readonly NoticeText[];
 };

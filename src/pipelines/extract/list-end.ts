@@ -1,5 +1,6 @@
 /** How far the end of a list can be trusted. */
 
+import { defineNotice, type NoticeText, noticeText } from '../../shared/notice.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import type { Pagination } from '../definition/declaration.ts';
 import { PaginationLostError } from '../errors.ts';
@@ -19,18 +20,34 @@ export const followsShortPage = (pagination: Pagination, state: PageState): bool
   return mayBePastEnd(pagination, state) && count < largest && !hinted;
 };
 
+const possibleTotalNotice = defineNotice({
+  code: 'pipelines.possible_total',
+  harmlessBecause:
+    'A field that surely counts the records stops the run. This one may be a sum, and bronze keeps the response.',
+  message: ({ total }: { total: string }) =>
+    `${total}: declare the pagination, or { kind: 'none' } if one response is all`,
+});
+
+const pageRepeatedNotice = defineNotice({
+  code: 'pipelines.page_repeated',
+  harmlessBecause:
+    'The response has no sign of more records, and an API that returns everything at once answers in this way.',
+  message: ({ offset }: { offset: number }) =>
+    `page 2 repeats page 1, so only its ${plainCount(offset, 'record was', 'records were')} loaded: if there are more, check the name of the page parameter`,
+});
+
 /** Returns a notice if a list that was accepted as ending with this page may have more records. */
 export const endNotice = (
   pagination: Pagination | undefined,
   state: PageState,
   page: Page,
-): string | undefined => {
+): NoticeText | undefined => {
   if (!pagination) {
     const total = possibleTotal(page, page.records.length);
-    return total && `${total}: declare the pagination, or { kind: 'none' } if one response is all`;
+    return total ? noticeText(possibleTotalNotice({ total })) : undefined;
   }
   return state.page === 1 && isRepeated(pagination, state, page)
-    ? `page 2 repeats page 1, so only its ${plainCount(state.offset, 'record was', 'records were')} loaded: if there are more, check the name of the page parameter`
+    ? noticeText(pageRepeatedNotice({ offset: state.offset }))
     : undefined;
 };
 

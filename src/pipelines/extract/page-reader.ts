@@ -5,6 +5,7 @@ import { retryAfterMs } from '../../platform/connections/retry-after.ts';
 import { FileError } from '../../platform/io/file-error.ts';
 import { retry } from '../../platform/retry.ts';
 import { messageOf } from '../../shared/errors.ts';
+import type { NoticeText } from '../../shared/notice.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { secretName } from '../definition/body-template.ts';
 import type {
@@ -134,7 +135,7 @@ export type PageRead = {
   readonly response?: ParsedResponse | undefined;
   /** The reason why a full snapshot may be incomplete, if there is one. */
   readonly partial?: string | undefined;
-  readonly notice?: string | undefined;
+  readonly notice?: NoticeText | undefined;
   readonly isEveryRow?: boolean | undefined;
   readonly snapshotRows?: number | undefined;
   readonly columns?: readonly string[] | undefined;

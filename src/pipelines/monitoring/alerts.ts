@@ -29,10 +29,13 @@ const reportState = async (
 ): Promise<void> => {
   const id = `lastro:pipeline:${name}:${what}`;
   const title = titles[what](name);
-  const notice = (message: string): void => deps.log.warn({ subject: id }, message);
-  if (trouble !== undefined) notice(`${title}: ${trouble}`);
+  const warn = (message: string): void => deps.log.warn({ subject: id }, message);
+  if (trouble !== undefined) warn(`${title}: ${trouble}`);
   const subject = { id, title, part: 'Lastro pipelines' };
-  await reportOutcome({ ...deps, notice }, subject, { error: trouble, docs: 'docs/data/pipelines.md' });
+  await reportOutcome({ ...deps, notice: ({ message }) => warn(message) }, subject, {
+    error: trouble,
+    docs: 'docs/data/pipelines.md',
+  });
 };
 
 const maxShown = 20;

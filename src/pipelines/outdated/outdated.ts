@@ -6,6 +6,7 @@
 
 import type { Window } from '../../platform/ledger/ledger.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
+import { type NoticeText, noticeText } from '../../shared/notice.ts';
 import { wallClock } from '../../shared/zones.ts';
 import type { Pipeline } from '../definition/declaration.ts';
 import { addressHash, addressVariable, declaredStart } from '../definition/fetched-as.ts';
@@ -18,6 +19,7 @@ import {
   returnsChanges,
 } from '../definition/windows.ts';
 import { pipelineTables } from '../pipeline-tables.ts';
+import { changesOutdatedNotice, listOutdatedNotice, windowsOutdatedNotice } from './notices.ts';
 
 export type RequestDeps = { readonly pool: Db; readonly env: NodeJS.ProcessEnv };
 
@@ -138,7 +140,7 @@ export type Outdated = {
   /** Empty if the source has no time range, such as a full list. */
   readonly windows: readonly { readonly from: string; readonly to: string }[];
   /** Says which days differ, and how to repair them. */
-  readonly notice: string;
+  readonly notice: NoticeText;
 };
 
 const maxNamedRanges = 5;
@@ -157,7 +159,7 @@ const describeDays = ({ zone }: Pipeline, ranges: readonly Window[]): string => 
 /** Compares a pipeline's stored windows with its definition. Returns undefined if they agree. Changes nothing. */
 export const findOutdated = async (deps: RequestDeps, pipeline: Pipeline): Promise<Outdated | undefined> => {
   if (await isListOutdated(deps, pipeline)) {
-    return { windows: [], notice: 'its request has changed, so the next run fetches the whole source again' };
+    return { windows: [], notice: noticeText(listOutdatedNotice()) };
   }
 
   const sets = await outdatedSets(deps, pipeline);
@@ -170,7 +172,7 @@ export const findOutdated = async (deps: RequestDeps, pipeline: Pipeline): Promi
     : `its source cannot be read again from the beginning; to start from nothing: lastro pipeline drop ${pipeline.name} --yes`;
   const remedy = `${reload}; if they are still right: lastro pipeline keep ${pipeline.name}`;
   if (returnsChanges(pipeline)) {
-    return { windows: [], notice: `its stored rows were fetched with an earlier request; ${remedy}` };
+    return { windows: [], notice: noticeText(changesOutdatedNotice({ remedy })) };
   }
 
   const start = declaredStart(pipeline) ?? new Date(0);
@@ -188,7 +190,7 @@ export const findOutdated = async (deps: RequestDeps, pipeline: Pipeline): Promi
   ];
   return {
     windows: joinRanges([...changed, ...outside]).map(isoWindow),
-    notice: `the rows of ${causes.join(', and those of ')}; ${remedy}`,
+    notice: noticeText(windowsOutdatedNotice({ causes, remedy })),
   };
 };
 

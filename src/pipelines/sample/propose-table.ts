@@ -6,6 +6,7 @@ import { listSql } from '../../platform/databases/relation.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { databaseAddress } from '../../shared/database-url.ts';
 import { messageOf } from '../../shared/errors.ts';
+import { noticeTexts } from '../../shared/notice.ts';
 import { wallClock } from '../../shared/zones.ts';
 import type { DatabaseSourceOptions } from '../database/database-source.ts';
 import { silverType } from '../database/source-columns.ts';
@@ -192,7 +193,7 @@ export const proposeForTable = async (
       : `no cursor, because ${proposal.reason}: each run reads the whole table`,
     `the URL is not written to the file: ${variable ? `set ${urlFrom} for workers too` : `set ${urlFrom} to it, for workers too`}`,
     ...proposal.advice,
-    ...(context.usesGlue ? uuidNotices(types, "declare type: 'string'") : []),
+    ...(context.usesGlue ? noticeTexts(uuidNotices(types, "declare type: 'string'")) : []),
     ...describeSchedule(proposal.cursor ? 'hour' : 'day', context.zone, new Date()),
   ];
   const options = { urlFrom, table, nativeTypes: true, ...(exclude && { exclude }) };

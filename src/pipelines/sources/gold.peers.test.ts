@@ -52,7 +52,7 @@ const runAll = async (at: string, engine: LakeEngine): Promise<PipelineRun[]> =>
           send: transport.send,
           env,
           pipelines,
-          notice: (text) => notices.push(text),
+          notice: ({ message }) => notices.push(message),
           queryEngine: engine === engines?.trino ? async () => engine : undefined,
         },
       ),

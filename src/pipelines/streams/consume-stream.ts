@@ -4,6 +4,7 @@ import { runLease, runLeaseTtlMs } from '../../platform/jobs/run-lease.ts';
 import { type Fence, holderName, withLease } from '../../platform/ledger/leases.ts';
 import type { Tx } from '../../platform/postgres/pool.ts';
 import { openScreening } from '../../platform/privacy/screening.ts';
+import type { OnNotice } from '../../shared/notice.ts';
 import type { EventSource, PartitionProgress, StreamEvent } from './event-source.ts';
 import { eventTable, writeEvents } from './event-tables.ts';
 
@@ -25,7 +26,7 @@ export type ConsumeDeps = {
   /** Called with the number of events after each non-empty commit. */
   readonly onCommit?: (events: number) => void;
   /** Called with each notice about events of erased people. */
-  readonly notice?: (message: string) => void;
+  readonly notice?: OnNotice;
 };
 
 /** A batch is held in memory, so it is committed early at this size. */
@@ -155,5 +156,5 @@ const commitBatch = async (
     );
     return screening.record(tx, eventTable(stream));
   });
-  for (const message of notices) notice?.(message);
+  for (const each of notices) notice?.(each);
 };

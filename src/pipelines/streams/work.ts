@@ -75,7 +75,7 @@ export const workOnStreams = (deps: StreamWorkDeps): { close: () => Promise<void
             clock,
             inCommit,
             onCommit,
-            notice: (message) => log.warn({ stream: name }, message),
+            notice: ({ message }) => log.warn({ stream: name }, message),
           },
           name,
           () => openSource(deps, source),

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { findTable, loadTable, parseStatement, scan } from '../../lake/lake.ts';
 import { quoteName, quoteText } from '../../platform/duckdb/session.ts';
 import { countSuppressed } from '../../platform/privacy/suppressions.ts';
+import type { Notice } from '../../shared/notice.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import type { Check, Pipeline } from '../definition/declaration.ts';
 import { PipelineError } from '../errors.ts';
@@ -18,6 +19,7 @@ import { sessionQuery } from '../quality/session-query.ts';
 import { silverTable } from '../schema/silver-tables.ts';
 import type { SilverDeps } from './2-select/lines.ts';
 import type { MergedSilver } from './3-merge/merge-lines.ts';
+import { checkFailedNotice } from './notices.ts';
 import { dropLines, exposeAs, rejectedSql, type Tables } from './workspace.ts';
 
 type CheckDeps = SilverDeps & { readonly clock: () => Date };
@@ -171,8 +173,10 @@ const shown = ({ name, outcome, expected, found }: CheckResult): string =>
   `check "${name}" ${outcome === 'error' ? 'could not be run' : 'failed'}: expected ${expected}, found ${found ?? 'nothing'}`;
 
 /** Returns a message for each data quality check in the report that failed or could not be run. */
-export const qualityNotices = (report: QualityReport | undefined): string[] =>
-  (report?.results ?? []).filter(({ outcome }) => outcome !== 'pass').map(shown);
+export const qualityNotices = (report: QualityReport | undefined): Notice[] =>
+  (report?.results ?? [])
+    .filter(({ outcome }) => outcome !== 'pass')
+    .map((result) => checkFailedNotice({ result: shown(result) }));
 
 /**
  * Runs `work` with session views of the tables that the checks reference. Silver's view shows the rows of

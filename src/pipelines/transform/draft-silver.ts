@@ -42,7 +42,7 @@ type Request = Pick<PipelineDeps, 'clock' | 'failpoint'> &
   };
 
 /** `warnings` names the checks that did not pass, and do not stop a run. */
-export type DraftedSilver = { readonly quarantined: number; readonly warnings: readonly string[] };
+export type DraftedSilver = { readonly quarantined: number; readonly failedChecks: readonly string[] };
 
 /**
  * Rebuilds a pipeline's silver, history and quarantine tables in a draft.
@@ -72,7 +72,7 @@ export const draftSilver = async (
     if (stored) await addProtection(draft, { table, personal: masksOfNewColumns(pipeline, stored) });
 
     const failed = checks.flatMap(({ results }) => results).filter(({ outcome }) => outcome !== 'pass');
-    return { quarantined: merged.counts.quarantined, warnings: failed.map(({ name }) => name) };
+    return { quarantined: merged.counts.quarantined, failedChecks: failed.map(({ name }) => name) };
   });
 };
 

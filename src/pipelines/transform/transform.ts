@@ -6,6 +6,7 @@ import { assertFence } from '../../platform/ledger/leases.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import type { Screening } from '../../platform/privacy/screening.ts';
 import { messageOf } from '../../shared/errors.ts';
+import { type NoticeText, noticeTexts } from '../../shared/notice.ts';
 import { sumOf } from '../../shared/sum.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import type { Pipeline, Slice } from '../definition/declaration.ts';
@@ -37,6 +38,7 @@ import { appendChanges, type StagedChanges, stageChanges } from './changes/chang
 import { diffSnapshots, guardSnapshot } from './changes/snapshot-diff.ts';
 import { checkSilver, qualityNotices, quarantineByChecks, requireQuality } from './checks.ts';
 import { requireFields } from './lost-fields.ts';
+import { lateResponsesNotice, listIncompleteNotice } from './notices.ts';
 import { budgetNotices } from './quarantine-budget.ts';
 import { findRejectedUpdates, readRejectedUpdates } from './rejected-updates.ts';
 import { describeWidenedColumns } from './widened-columns.ts';
@@ -206,12 +208,12 @@ const merge = async (
     const tables = await ensureSilver(deps.lake, pipeline, merged.columns, reshape);
     const [current, ...history] = merged.changed ? (await merged.write(tables)).map(tables.withSchema) : [];
     const quarantine = await writeQuarantine(tools, pipeline, tables.quarantine, merged, { sets, codeHash });
-    const late = isLate ? ['silver was rebuilt because of late responses'] : [];
+    const late = isLate ? [lateResponsesNotice()] : [];
     const report = {
       ...request.report,
       ...merged.counts,
       ...(rebuild && state && { newEntries: sumOf(quarantine.add, ({ records }) => records) }),
-      notices: [...(request.report.notices ?? []), ...late, ...notices],
+      notices: [...(request.report.notices ?? []), ...noticeTexts(late), ...notices],
       ...(incomplete.length > 0 && { incomplete }),
     };
     const listChanges = await stageSnapshotChanges(tools, pipeline, merged, {
@@ -251,7 +253,7 @@ export type Proposal = {
   /** Why some rows of silver stay behind the source. */
   readonly incomplete: readonly string[];
   readonly checks: readonly QualityReport[];
-  readonly notices: readonly string[];
+  readonly notices: readonly NoticeText[];
   readonly screening: Screening;
 };
 
@@ -280,18 +282,16 @@ export const withProposal = async <T>(
     const incomplete = await describeWidenedColumns(deps, pipeline, scope.sets, merged);
     const budget = await budgetNotices(deps, pipeline, merged, [...(notice ? [notice] : []), ...incomplete]);
     const ofTables = await checkSilver(deps, pipeline, merged);
-    const kept = partial ? [`the list may be incomplete, so it removes no rows: ${partial}`] : [];
+    const kept = partial ? [listIncompleteNotice({ partial })] : [];
     return await work({
       lines,
       incomplete,
       merged,
       screening: lines.screening,
       notices: [
-        ...lines.notices,
+        ...noticeTexts(lines.notices),
         ...(notice ? [notice] : []),
-        ...kept,
-        ...budget,
-        ...qualityNotices(ofTables),
+        ...noticeTexts([...kept, ...budget, ...qualityNotices(ofTables)]),
       ],
       checks: [ofRows, ofTables].filter((report) => report !== undefined),
     });

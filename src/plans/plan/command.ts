@@ -6,12 +6,13 @@ import {
   findUndeclared,
   openSession,
   printDraftQuery,
-  undeclaredText,
+  undeclaredNotice,
 } from '../../lake/lake.ts';
 import { openCommandDeps } from '../../pipelines/pipelines.ts';
 import { type CliContext, withOpened, writeOutput } from '../../platform/cli/context.ts';
 import { type BrokenFile, formatBrokenFile } from '../../platform/cli/declared-files.ts';
 import { ExpectedError } from '../../platform/errors.ts';
+import { noticeTexts } from '../../shared/notice.ts';
 import { removedTables } from '../../transforms/transforms.ts';
 import { definitionWarnings } from '../warnings/warnings.ts';
 import { isUnplanned, type PlannedTable, planLake } from './plan.ts';
@@ -60,10 +61,10 @@ export const planCommand = (context: CliContext, { sql, markdown, json }: PlanOp
     if (tables.some(({ state }) => state === 'failed')) context.setExitCode(1);
     if (sql === undefined) {
       const undeclared = await findUndeclared(deps.lake, await configuredPolicies(config, deps.pool));
-      const warnings = [
+      const warnings = noticeTexts([
         ...(await definitionWarnings({ config, env, stored: deps })),
-        ...undeclared.map(undeclaredText),
-      ];
+        ...undeclared.map(undeclaredNotice),
+      ]);
       const stored = markdown && (await readStoredLake({ db: deps.pool, lake: deps.lake }));
       const text = stored
         ? planMarkdown(tables, warnings, buildDiagram(plan.graph, stored))

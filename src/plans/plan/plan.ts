@@ -121,12 +121,12 @@ const planSilver = async (
   table: string,
   pipeline: Pipeline,
 ): Promise<Outcome> => {
-  const { quarantined, warnings } = await draftSilver(draft, pipeline, { clock });
+  const { quarantined, failedChecks } = await draftSilver(draft, pipeline, { clock });
   rewritten.add(table);
 
   const ignored = trackColumns.map(({ name }) => name);
   const difference = await compareTables(draft, { table, key: pipeline.silver.key, ignored });
-  const notes = warnings.map((name) => `check "${name}" would not pass`);
+  const notes = failedChecks.map((name) => `check "${name}" would not pass`);
   if (quarantined > 0) notes.push(`${counted(quarantined, 'record')} would be in quarantine`);
 
   return { ...compared(difference), notes };

@@ -1,8 +1,10 @@
 /** What `lastro plan` prints: text for a terminal, and Markdown for a pull request. */
+
 import { type Diagram, mermaidText } from '../../flows/flows.ts';
 import { exampleLines, sumText, type TableDifference } from '../../lake/lake.ts';
 import { printable } from '../../platform/cli/table.ts';
 import { keepNodes } from '../../shared/diagram.ts';
+import type { NoticeText } from '../../shared/notice.ts';
 import { counted } from '../../shared/wording/counted.ts';
 import type { PlannedTable } from './plan.ts';
 
@@ -76,7 +78,7 @@ const summary = (tables: readonly PlannedTable[]): string => {
 /** A table with many sources has a long reason, which should not widen every line. */
 const maxPadding = 32;
 
-export const planText = (tables: readonly PlannedTable[], warnings: readonly string[] = []): string => {
+export const planText = (tables: readonly PlannedTable[], warnings: readonly NoticeText[] = []): string => {
   const padded = (each: PlannedTable, field: 'table' | 'reason'): string =>
     each[field].padEnd(Math.min(maxPadding, Math.max(...tables.map((other) => other[field].length))));
 
@@ -114,7 +116,7 @@ const diagramLines = (tables: readonly PlannedTable[], diagram: Diagram): string
 
 export const planMarkdown = (
   tables: readonly PlannedTable[],
-  warnings: readonly string[],
+  warnings: readonly NoticeText[],
   diagram: Diagram,
 ): string => {
   const rows = tables.map((each) => {

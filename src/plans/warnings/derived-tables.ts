@@ -7,6 +7,7 @@ import { type DefinitionWarning, unlessInvalid } from '../../platform/cli/defini
 import { nearest } from '../../shared/edit-distance.ts';
 import type { WarningContext, WarningSource } from './context.ts';
 import { notLoadedText, visibleFiles } from './files.ts';
+import { describedColumnMissingNotice, domainFileIgnoredNotice } from './notices.ts';
 
 /** Says why a file in a folder of domains is ignored, if it is. */
 const whyIgnored = (path: string, domains: readonly Domain[]): string | undefined => {
@@ -52,8 +53,8 @@ const domainWarnings = async (
     const isUsed =
       otherPlaces.some((place) => `${file}/`.startsWith(`${place}/`)) ||
       (isSchemaFolder && path.endsWith('.json'));
-    const text = isUsed ? undefined : whyIgnored(path, domains);
-    return text === undefined ? [] : { file, text };
+    const reason = isUsed ? undefined : whyIgnored(path, domains);
+    return reason === undefined ? [] : { file, notice: domainFileIgnoredNotice({ reason }) };
   });
 };
 
@@ -83,7 +84,7 @@ export const describedColumns: WarningSource = async ({ pipelines, stored }) => 
     for (const name of Object.keys(gold.columns ?? {}).filter((each) => names && !names.includes(each))) {
       const meant = nearest(name, names ?? []);
       const advice = meant ? `did you mean ${meant}?` : 'remove its entry';
-      warnings.push({ file, text: `${table} has no column ${name} for its \`doc\`; ${advice}` });
+      warnings.push({ file, notice: describedColumnMissingNotice({ table, name, advice }) });
     }
   }
   return warnings;

@@ -4,6 +4,7 @@ import { basename, join, resolve, sep } from 'node:path';
 import { isDefinitionScript } from '../../platform/cli/declared-files.ts';
 import type { DefinitionWarning } from '../../platform/cli/definition-warnings.ts';
 import type { WarningSource } from './context.ts';
+import { exportNotLoadedNotice, fileBesideTransformsNotice, fileNotLoadedNotice } from './notices.ts';
 
 export const notLoadedText =
   'files in subfolders are not loaded; move it up, or start the name of its folder with a dot to retire it';
@@ -50,7 +51,10 @@ const scriptFolderWarnings = async (folder: string): Promise<DefinitionWarning[]
 
     const advice =
       'only .ts, .mts, .js and .mjs files are loaded; write it as one, or move it out of this folder';
-    return { file: join(folder, path), text: text === undefined ? advice : notLoadedText };
+    return {
+      file: join(folder, path),
+      notice: fileNotLoadedNotice({ reason: text === undefined ? advice : notLoadedText }),
+    };
   });
 };
 
@@ -69,7 +73,7 @@ export const ignoredExports: WarningSource = ({ pipelines: { listed } }) =>
       .filter(({ declared }) => !listed.some(({ pipeline }) => pipeline.name === declared.name))
       .map(({ name }) => ({
         file,
-        text: `the export ${name} is not loaded; make it the default export of a file of its own`,
+        notice: exportNotLoadedNotice({ name }),
       })),
   );
 
@@ -79,6 +83,6 @@ export const ignoredBesideTransforms: WarningSource = async ({ config: { LASTRO_
     .filter((path) => otherLanguages.test(path) && !/\.sql$/i.test(path))
     .map((path) => ({
       file: join(folder ?? '', path.replaceAll('/', sep)),
-      text: 'only .sql files are loaded; put its settings and tests in their headers, or move it out of this folder',
+      notice: fileBesideTransformsNotice(),
     }));
 };

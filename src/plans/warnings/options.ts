@@ -8,7 +8,7 @@ import type { WarningSource } from './context.ts';
 export const pipelineOptions: WarningSource = ({ pipelines }) =>
   pipelines.listed
     .filter(({ own }) => own)
-    .flatMap(({ pipeline, file }) => pipelineWarnings(pipeline).map((text) => ({ file, text })));
+    .flatMap(({ pipeline, file }) => pipelineWarnings(pipeline).map((notice) => ({ file, notice })));
 
 export const creditModels: WarningSource = async ({ config: { LASTRO_MODELS, LASTRO_HOME }, stored }) =>
   modelWarnings(await loadModels(LASTRO_MODELS, LASTRO_HOME), { db: stored?.pool, folder: LASTRO_MODELS });

@@ -13,6 +13,7 @@ import { readTextFile } from '../../platform/io/text-file.ts';
 import { nearest } from '../../shared/edit-distance.ts';
 import { readFamilies } from '../../transforms/transforms.ts';
 import type { WarningContext, WarningSource } from './context.ts';
+import { policyUnmatchedNotice } from './notices.ts';
 
 /** Returns the tables and views that exist or are declared. Without the lake they are unknown, since loads make tables too. */
 const knownTables = async (context: WarningContext): Promise<string[] | undefined> => {
@@ -40,9 +41,9 @@ export const routeLabels: WarningSource = async (context) => {
   }
 
   const { rules } = await configuredRules(context.config);
-  return matcherWarnings(rules, parseRoutes(text, file), await knownTables(context)).map((warning) => ({
+  return matcherWarnings(rules, parseRoutes(text, file), await knownTables(context)).map((notice) => ({
     file,
-    text: warning,
+    notice,
   }));
 };
 
@@ -57,7 +58,7 @@ export const policyEntries: WarningSource = async (context) => {
     const meant = nearest(name, tables);
     return {
       file,
-      text: `${name} matches no table; ${meant ? `did you mean ${meant}?` : 'correct or remove the entry'}`,
+      notice: policyUnmatchedNotice({ name, meant }),
     };
   });
 };

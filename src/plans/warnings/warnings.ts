@@ -1,8 +1,10 @@
 /** The one collection of warnings about definitions. `doctor`, `plan` and a pass all print it. */
+
 import { relative } from 'node:path';
 import { declaredConsolidations, scheduledConsolidations } from '../../consolidate/consolidate.ts';
 import { loadPipelines } from '../../pipelines/pipelines.ts';
-import { formatWarning, unlessInvalid } from '../../platform/cli/definition-warnings.ts';
+import { locateWarning, unlessInvalid } from '../../platform/cli/definition-warnings.ts';
+import { distinctNotices, type Notice } from '../../shared/notice.ts';
 import type { WarningContext, WarningDeps, WarningSource } from './context.ts';
 import { describedColumns, domainFiles } from './derived-tables.ts';
 import { ignoredBesideTransforms, ignoredExports, ignoredScripts } from './files.ts';
@@ -23,13 +25,13 @@ const sources: readonly WarningSource[] = [
 ];
 
 /**
- * Returns a line for everything in the definitions that has no effect, with the likely correction.
+ * Returns a notice for everything in the definitions that has no effect, with the likely correction.
  * @param others the sources for definitions that are not the lake's
  */
 export const definitionWarnings = async (
   deps: WarningDeps,
   others: readonly WarningSource[] = [],
-): Promise<string[]> => {
+): Promise<Notice[]> => {
   const { config, env, stored } = deps;
   const consolidations = await unlessInvalid(() =>
     stored ? scheduledConsolidations(stored.pool, config) : declaredConsolidations(config),
@@ -44,11 +46,11 @@ export const definitionWarnings = async (
   const root = env['LASTRO_CONFIG_ROOT'];
   const shortened = (file: string): string => (root && file.startsWith(root) ? relative(root, file) : file);
 
-  const lines = new Set<string>();
+  const notices: Notice[] = [];
   for (const source of [...sources, ...others]) {
     for (const warning of (await unlessInvalid(() => source(context))) ?? []) {
-      lines.add(formatWarning({ ...warning, file: shortened(warning.file) }));
+      notices.push(locateWarning({ ...warning, file: shortened(warning.file) }));
     }
   }
-  return [...lines];
+  return distinctNotices(notices);
 };

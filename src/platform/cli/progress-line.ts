@@ -29,7 +29,7 @@ export const openProgressLine = (stream: ProgressStream, now: () => number = () 
       stream.write(isTerminal ? `\r\u001b[K${text()}` : `${text()}\n`);
     },
     /** Clears the progress line and prints a permanent message. */
-    notice: (message: string): void => {
+    print: (message: string): void => {
       end();
       stream.write(`${message}\n`);
     },

@@ -1,4 +1,5 @@
 /** Finds the parts of the connections file that have no effect. */
+import { defineNotice, type Notice } from '../../shared/notice.ts';
 import { type Connections, isSameAddress } from './connections.ts';
 import type { HttpConnection, PartnerConnection } from './definition.ts';
 
@@ -12,29 +13,46 @@ const entriesOf = (
     connection ? [[section ? `${section}.${name}` : name, connection]] : [],
   );
 
-const unusedFields = ([path, { url, secondUrl, auth, tls, headers = {} }]: Entry): string[] => {
+const tlsUnusedNotice = defineNotice({
+  code: 'platform.tls_unused',
+  harmlessBecause: 'The connection uses the scheme that its url states.',
+  message: ({ path }: { path: string }) =>
+    `${path}.tls is not used, and nothing is encrypted; write the url with https`,
+});
+
+const headerReplacedNotice = defineNotice({
+  code: 'platform.header_replaced',
+  harmlessBecause: 'The request has the credentials of `auth`, and the server refuses it if they are wrong.',
+  message: ({ path, authorization }: { path: string; authorization: string }) =>
+    `${path}.headers.${authorization} is replaced by auth; remove one`,
+});
+
+const unusedFields = ([path, { url, secondUrl, auth, tls, headers = {} }]: Entry): Notice[] => {
   const addresses = [url, secondUrl, auth?.type === 'oauth' ? auth.tokenUrl : undefined];
   const usesTls = addresses.some((address) => address && new URL(address).protocol === 'https:');
   const authorization = Object.keys(headers).find((name) => name.toLowerCase() === 'authorization');
 
   return [
-    ...(tls && !usesTls
-      ? [`${path}.tls is not used, and nothing is encrypted; write the url with https`]
-      : []),
-    ...(auth && authorization ? [`${path}.headers.${authorization} is replaced by auth; remove one`] : []),
+    ...(tls && !usesTls ? [tlsUnusedNotice({ path })] : []),
+    ...(auth && authorization ? [headerReplacedNotice({ path, authorization })] : []),
   ];
 };
 
+const addressSharedNotice = defineNotice({
+  code: 'platform.address_shared',
+  harmlessBecause: 'Both entries were written for the same address, so no credential goes to another.',
+  message: ({ path, other }: { path: string; other: string }) =>
+    `${path} has the url of ${other}, so only one of them is used; give each its own path`,
+});
+
 /** A request takes one entry of a section, by its address. */
-const sharedAddresses = (entries: readonly Entry[]): string[] =>
+const sharedAddresses = (entries: readonly Entry[]): Notice[] =>
   entries.flatMap(([path, { url }], index) => {
     const [other] = entries.slice(0, index).find(([, each]) => isSameAddress(each.url, url)) ?? [];
-    return other
-      ? `${path} has the url of ${other}, so only one of them is used; give each its own path`
-      : [];
+    return other ? addressSharedNotice({ path, other }) : [];
   });
 
-export const connectionWarnings = (connections: Connections): string[] => {
+export const connectionWarnings = (connections: Connections): Notice[] => {
   const { partners, servicenow, signatures, kafka } = connections;
   const byAddress = (['sources', 'webhooks', 'alerts'] as const).map((name) =>
     entriesOf(name, connections[name]),

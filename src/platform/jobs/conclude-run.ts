@@ -11,6 +11,7 @@
  */
 
 import { messageOf } from '../../shared/errors.ts';
+import { defineNotice, type NoticeText, printNotices } from '../../shared/notice.ts';
 import { type CliContext, writeOutput } from '../cli/context.ts';
 import { ExpectedError } from '../errors.ts';
 import { configuredServiceNow } from './incidents.ts';
@@ -38,7 +39,7 @@ export type RunResult = Ending & {
   /** The critical checks that fail and the critical alerts that fire. */
   readonly critical?: readonly string[];
   /** What a pass reports about the run, besides its outcome. */
-  readonly forPass?: SetAside & { readonly notices?: readonly string[] };
+  readonly forPass?: SetAside & { readonly notices?: readonly NoticeText[] };
 };
 
 export type CommandResult = {
@@ -91,6 +92,12 @@ const mapResult = <Mapped>(
   map: (each: RunResult) => Mapped,
 ): Mapped | Mapped[] => (Array.isArray(result) ? result.map(map) : map(result));
 
+const incidentNotUpdatedNotice = defineNotice({
+  code: 'platform.incident_not_updated',
+  harmlessBecause: "The run's outcome is recorded, and sets the exit code, whatever ServiceNow answers.",
+  message: ({ cause }: { cause: string }) => `could not update ServiceNow: ${cause}`,
+});
+
 const reportIncident = async (context: CliContext, kind: IncidentKind, result: RunResult): Promise<void> => {
   const { subject } = result;
   const { trigger, isInteractive } = runOrigin(context.env);
@@ -100,7 +107,7 @@ const reportIncident = async (context: CliContext, kind: IncidentKind, result: R
   const isCancelled = failure?.state === 'cancelled' || context.signal.aborted;
   if (failure && (isCancelled || isInteractive)) return;
 
-  const notice = (message: string): void => void context.stderr.write(`${message}\n`);
+  const notice = printNotices(context.stderr);
   try {
     const serviceNow = configuredServiceNow(context.config());
     await updateIncident({ serviceNow, notice }, kind, {
@@ -109,7 +116,7 @@ const reportIncident = async (context: CliContext, kind: IncidentKind, result: R
       error: failure?.error,
     });
   } catch (error) {
-    notice(`could not update ServiceNow: ${messageOf(error)}`);
+    notice(incidentNotUpdatedNotice({ cause: messageOf(error) }));
   }
 };
 

@@ -3,6 +3,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, it } from 'vitest';
 import { foreign, startServiceNow } from '../../../test/services/servers/servicenow.ts';
+import type { Notice } from '../../shared/notice.ts';
 import { configuredServiceNow, probeServiceNow, reportOutcome } from './incidents.ts';
 
 const startInstance = async (options: Parameters<typeof startServiceNow>[0]) => {
@@ -17,7 +18,10 @@ const startInstance = async (options: Parameters<typeof startServiceNow>[0]) => 
     { id = 'lastro:consolidate:demo.t', ...more }: Record<string, string> = {},
   ) => {
     const notices: string[] = [];
-    const deps = { serviceNow: { ...serviceNow, ...more }, notice: (line: string) => notices.push(line) };
+    const deps = {
+      serviceNow: { ...serviceNow, ...more },
+      notice: ({ message }: Notice) => notices.push(message),
+    };
     await reportOutcome(deps, { id, part: 'Lastro', title: 'Failed' }, { error, docs: 'docs' });
     return notices.join();
   };

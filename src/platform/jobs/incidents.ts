@@ -1,6 +1,7 @@
 import { hash } from 'node:crypto';
 import { z } from 'zod';
 import { maskText } from '../../shared/mask.ts';
+import { defineNotice, type OnNotice } from '../../shared/notice.ts';
 import type { Config } from '../config.ts';
 import { connectionsOf } from '../connections/connections.ts';
 import type { ServiceNowConnection } from '../connections/definition.ts';
@@ -173,6 +174,20 @@ const findOpen = async (
   };
 };
 
+const correlationIdLostNotice = defineNotice({
+  code: 'platform.correlation_id_lost',
+  harmlessBecause: 'The incident is open, and only has to be resolved by hand.',
+  message: ({ number }: { number: string }) =>
+    `ServiceNow did not keep the correlation_id of ${number}, so Lastro cannot resolve it. Allow its user to read and write incident.correlation_id.`,
+});
+
+const correlationDisplayLostNotice = defineNotice({
+  code: 'platform.correlation_display_lost',
+  harmlessBecause: 'The incident is open, and the next failure opens another if it is resolved too early.',
+  message: ({ number }: { number: string }) =>
+    `ServiceNow did not keep the correlation_display of ${number}, so another installation may resolve it. Allow its user to read and write incident.correlation_display.`,
+});
+
 /**
  * Opens an incident with `description` or, if one is already open, adds `again` to it as a work note. Returns
  * the incident number. CPFs, e-mail addresses and phone numbers are masked, since the texts quote errors and
@@ -210,13 +225,9 @@ export const openIncident = async (
     ...(serviceNow.assignmentGroup ? { assignment_group: serviceNow.assignmentGroup } : {}),
   });
   if (made.correlation_id !== correlationId(subject.id))
-    notice?.(
-      `ServiceNow did not keep the correlation_id of ${made.number}, so Lastro cannot resolve it. Allow its user to read and write incident.correlation_id.`,
-    );
+    notice?.(correlationIdLostNotice({ number: made.number }));
   else if (!(made.correlation_display ?? '').endsWith(mark))
-    notice?.(
-      `ServiceNow did not keep the correlation_display of ${made.number}, so another installation may resolve it. Allow its user to read and write incident.correlation_display.`,
-    );
+    notice?.(correlationDisplayLostNotice({ number: made.number }));
   return made.number;
 };
 
@@ -267,8 +278,26 @@ export const configuredServiceNow = (
 export type IncidentDeps = {
   readonly serviceNow?: ServiceNow | undefined;
   /** Receives status messages, such as an opened incident or a failed request to ServiceNow. */
-  readonly notice: (message: string) => void;
+  readonly notice: OnNotice;
 };
+
+const incidentResolvedNotice = defineNotice({
+  code: 'platform.incident_resolved',
+  harmlessBecause: 'It reports a change that ServiceNow has recorded.',
+  message: ({ resolved }: { resolved: string }) => `incident ${resolved} is resolved`,
+});
+
+const incidentOpenedNotice = defineNotice({
+  code: 'platform.incident_opened',
+  harmlessBecause: 'It reports a change that ServiceNow has recorded.',
+  message: ({ opened }: { opened: string }) => `incident ${opened} is open in ServiceNow`,
+});
+
+const serviceNowFailedNotice = defineNotice({
+  code: 'platform.service_now_failed',
+  harmlessBecause: 'The outcome is recorded in Lastro, and the next one updates the incident.',
+  message: ({ cause }: { cause: string }) => `could not update ServiceNow: ${cause}`,
+});
 
 /**
  * Opens or updates the subject's incident on a failure, and resolves it on success. Never throws: a ServiceNow outage
@@ -283,7 +312,7 @@ export const reportOutcome = async (
   try {
     if (error === undefined) {
       const resolved = await resolveIncident(serviceNow, subject, 'The problem has cleared.');
-      if (resolved !== undefined) notice(`incident ${resolved} is resolved`);
+      if (resolved !== undefined) notice(incidentResolvedNotice({ resolved }));
       return;
     }
     const opened = await openIncident(serviceNow, subject, {
@@ -291,8 +320,8 @@ export const reportOutcome = async (
       again: `Failed again: ${error}`,
       description: `${subject.title}: ${error}\nCommitted work is kept, and the next run resumes from there. See ${docs}.`,
     });
-    notice(`incident ${opened} is open in ServiceNow`);
+    notice(incidentOpenedNotice({ opened }));
   } catch (fault) {
-    notice(`could not update ServiceNow: ${String(fault)}`);
+    notice(serviceNowFailedNotice({ cause: String(fault) }));
   }
 };

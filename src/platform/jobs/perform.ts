@@ -4,6 +4,7 @@ import { randomInt } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import type { Pool } from 'pg';
 import { messageOf } from '../../shared/errors.ts';
+import type { Notice } from '../../shared/notice.ts';
 import { findHoldingRun, isHeld } from '../ledger/leases.ts';
 import type { Log } from '../log.ts';
 import { transaction } from '../postgres/pool.ts';
@@ -108,7 +109,7 @@ const execute = async <Input extends object>(
   const { db, log, runLastro } = deps;
   const { input, retriedBy, version } = job;
   const about = { kind: kind.name, subject: kind.subject(input) };
-  const incidents = { ...deps, notice: (message: string) => log.warn(about, message) };
+  const incidents = { ...deps, notice: ({ message }: Notice) => log.warn(about, message) };
 
   const trigger = retriedBy === undefined ? 'schedule' : 'retry';
   const origin: RunOrigin = { trigger, startedBy: retriedBy ?? automatic, jobId };

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '../../shared/errors.ts';
+import { defineNotice } from '../../shared/notice.ts';
 import { type CliContext, withOpened } from '../cli/context.ts';
 import { ExpectedError } from '../errors.ts';
 import { type Db, prepared } from '../postgres/pool.ts';
@@ -173,6 +174,13 @@ export const hasUnpublishedEntries = async (db: Db): Promise<boolean> =>
   (await db.query('SELECT FROM journal_entries, recovery_state WHERE behind_since IS NULL LIMIT 1'))
     .rowCount === 1;
 
+const journalNotCopiedNotice = defineNotice({
+  code: 'platform.journal_not_copied',
+  harmlessBecause: 'The change is committed, and every API and worker keeps trying to copy it.',
+  message: ({ cause }: { cause: string }) =>
+    `the change is in effect, but a restore would undo it until an API or worker has copied it to the object store: ${cause}`,
+});
+
 /**
  * Publishes a command's change, for commands that must take effect even if the store is unavailable. A failure is a
  * warning: the entry stays in the database, and a running API or worker publishes it later.
@@ -185,9 +193,7 @@ export const publishOrWarn = async (context: CliContext): Promise<void> => {
       publishJournal(openJournal(config, db, store)),
     );
   } catch (error) {
-    context.stderr.write(
-      `warning: the change is in effect, but a restore would undo it until an API or worker has copied it to the object store: ${messageOf(error)}\n`,
-    );
+    context.stderr.write(`warning: ${journalNotCopiedNotice({ cause: messageOf(error) }).message}\n`);
   }
 };
 

@@ -1,5 +1,6 @@
 import { hostname } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { defineNotice, type OnNotice } from '../../shared/notice.ts';
 import { processExists } from '../cli/temp-dir.ts';
 import type { Db } from '../postgres/pool.ts';
 import { isHeld, readLease } from './leases.ts';
@@ -10,6 +11,13 @@ const hasEnded = (holder: string): boolean => {
   return host === hostname() && !processExists(Number(pid));
 };
 
+const awaitingLeaseNotice = defineNotice({
+  code: 'platform.awaiting_lease',
+  harmlessBecause: 'The command only starts later.',
+  message: ({ until }: { until: string }) =>
+    `An earlier command was killed. Waiting for its lease, which ends at ${until}.`,
+});
+
 /**
  * Waits for a killed process's lease to expire. It is not taken sooner, because a container with the same host name may
  * hold it; such a holder renews the lease, which ends the wait.
@@ -17,14 +25,12 @@ const hasEnded = (holder: string): boolean => {
 export const outwaitKilledHolder = async (
   db: Db,
   name: string,
-  { notify, signal }: { notify?: ((text: string) => void) | undefined; signal?: AbortSignal | undefined },
+  { notify, signal }: { notify?: OnNotice | undefined; signal?: AbortSignal | undefined },
 ): Promise<void> => {
   const lease = await readLease(db, name);
   if (!lease || !hasEnded(lease.holder) || !(await isHeld(db, name))) return;
 
-  notify?.(
-    `An earlier command was killed. Waiting for its lease, which ends at ${lease.until.toISOString()}.`,
-  );
+  notify?.(awaitingLeaseNotice({ until: lease.until.toISOString() }));
   const isUnchanged = async (): Promise<boolean> =>
     (await readLease(db, name))?.until.getTime() === lease.until.getTime();
 

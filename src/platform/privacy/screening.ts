@@ -2,6 +2,7 @@
  * The step that every writer of the lake and of mandates passes. It decides what becomes of an erased person's record
  * that arrives again, and reports it to the operator and to the data protection officer.
  */
+import { defineNotice, distinctNotices, type Notice } from '../../shared/notice.ts';
 import { sumOf } from '../../shared/sum.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { openOnce } from '../concurrency.ts';
@@ -77,11 +78,11 @@ export type Screening = ErasedPeople & {
   readonly judgeIn: (place: string, original?: string) => Promise<Judge>;
   /** Counts a record on which the writer has acted. */
   readonly count: (place: string, verdict: Verdict) => void;
-  readonly notices: () => string[];
+  readonly notices: () => Notice[];
   /** The references under which records were left out or anonymised. */
   readonly appliedReferences: () => string[];
   /** Stores the counts for the officer, and returns the notices. `place` is the write's target. */
-  readonly record: (tx: Db, place: string) => Promise<string[]>;
+  readonly record: (tx: Db, place: string) => Promise<Notice[]>;
 };
 
 type Tally = Request &
@@ -213,27 +214,54 @@ const wording: Record<NoticeKind, (records: string, references: string) => strin
   unchecked: (_, references) => `an erasure (${references}) began during this write: ${eraseAgain}`,
 };
 
-export const missingKeyNotices = (unreadable: readonly Request[]): string[] =>
-  unreadable.length === 0
-    ? []
-    : [
-        `cannot recognise people who were erased (${showReferences(referencesOf(unreadable))}): set PERSON_ID_KEY, and list its earlier values in PREVIOUS_PERSON_ID_KEYS`,
-      ];
+const erasureKeyMissingNotice = defineNotice({
+  code: 'platform.erasure_key_missing',
+  harmlessBecause:
+    'It needs a key that the operator replaced without listing it, and the write is recorded as unchecked for the privacy officer.',
+  message: ({ references }: { references: readonly string[] }) =>
+    `cannot recognise people who were erased (${showReferences(references)}): set PERSON_ID_KEY, and list its earlier values in PREVIOUS_PERSON_ID_KEYS`,
+});
 
-const noticesOf = (tallies: Iterable<Tally>, unreadable: readonly Request[]): string[] => {
-  const notices: string[] = [];
+export const missingKeyNotices = (unreadable: readonly Request[]): Notice[] =>
+  unreadable.length === 0 ? [] : [erasureKeyMissingNotice({ references: referencesOf(unreadable) })];
+
+const erasedRecordsNotice = defineNotice({
+  code: 'platform.erased_records',
+  harmlessBecause:
+    'Each record was treated as its erasure requires, and the counts are stored for the privacy officer.',
+  message: ({
+    place,
+    outcome,
+    records,
+    references,
+    advice,
+  }: {
+    place: string;
+    outcome: NoticeKind;
+    records: number;
+    references: readonly string[];
+    advice: string;
+  }) => `${place}: ${wording[outcome](plainCount(records, 'record'), showReferences(references))}${advice}`,
+});
+
+const recordsCountedTwiceNotice = defineNotice({
+  code: 'platform.records_counted_twice',
+  harmlessBecause: 'It only explains the counts.',
+  message: ({ place }: { place: string }) =>
+    `${place}: a record about several erased people is counted once for each of them`,
+});
+
+const noticesOf = (tallies: Iterable<Tally>, unreadable: readonly Request[]): Notice[] => {
+  const notices: Notice[] = [];
   for (const [place, inPlace] of Map.groupBy(tallies, (tally) => tally.place)) {
     for (const [outcome, alike] of Map.groupBy(inPlace, noticeKindOf)) {
       const records = sumOf(alike, (tally) => tally.records);
       const advice =
         outcome === 'stored' && place !== 'mandates' ? ', with `--block` to keep their new rows out' : '';
-      notices.push(
-        `${place}: ${wording[outcome](plainCount(records, 'record'), showReferences(referencesOf(alike)))}${advice}`,
-      );
+      notices.push(erasedRecordsNotice({ place, outcome, records, references: referencesOf(alike), advice }));
     }
 
-    if (inPlace.some(({ isRepeat }) => isRepeat))
-      notices.push(`${place}: a record about several erased people is counted once for each of them`);
+    if (inPlace.some(({ isRepeat }) => isRepeat)) notices.push(recordsCountedTwiceNotice({ place }));
   }
 
   return [...notices, ...missingKeyNotices(unreadable)];
@@ -256,13 +284,20 @@ const storeTallies = async (tx: Db, tallies: readonly Tally[]): Promise<void> =>
   );
 };
 
+const blockedPersonCodeNotice = defineNotice({
+  code: 'platform.blocked_person_code',
+  harmlessBecause: "The new code is recorded, and keeps the person's later rows out.",
+  message: ({ target, reference }: { target: string; reference: string }) =>
+    `${target}: a blocked person (${reference}) has a new code: if other tables got rows with it before this write, ${eraseAgain}`,
+});
+
 /** @param deps undefined for a lake that belongs to no installation */
 export const openScreening = async (deps: SuppressionDeps | undefined): Promise<Screening> => {
   const people = await readErasedPeople(deps);
   const judges = new Map<string, Judge>();
   const tallies = new Map<string, Tally>();
   const codes: [Suppression, PersonCode][] = [];
-  const codeNotices = new Set<string>();
+  const codeNotices: Notice[] = [];
 
   return {
     ...people,
@@ -270,9 +305,7 @@ export const openScreening = async (deps: SuppressionDeps | undefined): Promise<
     withEnded: openOnce(() => readErasedPeople(deps, { withEnded: true })),
     noteCode: (suppression, code) => void codes.push([suppression, code]),
     noteBlockedCode: ({ reference }, target) =>
-      void codeNotices.add(
-        `${target}: a blocked person (${reference}) has a new code: if other tables got rows with it before this write, ${eraseAgain}`,
-      ),
+      void codeNotices.push(blockedPersonCodeNotice({ target, reference })),
     judgeIn: async (place, original = place) => {
       const judge = judges.get(place) ?? (await readJudge(deps?.db, place, original));
       judges.set(place, judge);
@@ -305,7 +338,7 @@ export const openScreening = async (deps: SuppressionDeps | undefined): Promise<
       const records = (tallies.get(key)?.records ?? 0) + 1;
       tallies.set(key, { id, reference, place, outcome: outcomes[treatment], records, ...flags });
     },
-    notices: () => [...noticesOf(tallies.values(), people.unreadable), ...codeNotices],
+    notices: () => [...noticesOf(tallies.values(), people.unreadable), ...distinctNotices(codeNotices)],
     appliedReferences: () =>
       referencesOf([...tallies.values()].filter(({ outcome }) => outcome !== 'stored')),
     record: async (tx, place) => {
@@ -327,7 +360,7 @@ export const openScreening = async (deps: SuppressionDeps | undefined): Promise<
       for (const [suppression, code] of codes)
         await rememberCodes(tx, suppression, [code], { wasErased: false });
       await storeTallies(tx, [...all, ...people.unreadable.map(unchecked)]);
-      return [...noticesOf(all, people.unreadable), ...codeNotices];
+      return [...noticesOf(all, people.unreadable), ...distinctNotices(codeNotices)];
     },
   };
 };

@@ -10,6 +10,7 @@ import { transaction } from '../../platform/postgres/pool.ts';
 import { broadHoldScope, type Hold, type HoldKind, readHolds } from '../../platform/privacy/holds.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { maskCpf } from '../../shared/mask.ts';
+import { defineNotice } from '../../shared/notice.ts';
 import { shellWord } from '../../shared/shell-word.ts';
 import { counted } from '../../shared/wording/counted.ts';
 import { readDocument } from '../../shared/written/document.ts';
@@ -217,6 +218,12 @@ const changeHolds = async (
   await writeOutput(context, json, { holds, released, incompleteErasures }, lines.join('\n'));
 };
 
+const matchesNotShownNotice = defineNotice({
+  code: 'privacy.matches_not_shown',
+  harmlessBecause: 'The holds are in force, and only the listing is shorter.',
+  message: ({ cause }: { cause: string }) => `what the holds match is not shown: ${cause}`,
+});
+
 /** The holds are in PostgreSQL, so they are listed even if the object store cannot be opened. */
 const listHolds = async (context: CliContext, { json }: HoldOptions): Promise<void> => {
   const [config, db] = [context.config(), await context.postgres()];
@@ -225,12 +232,18 @@ const listHolds = async (context: CliContext, { json }: HoldOptions): Promise<vo
   const { holds, lines } = await withOpened(openConfiguredLake({ config, pool: db }), ({ lake }) =>
     describeHolds({ config, db, lake }, inForce),
   ).catch(async (error: unknown) => {
-    await write(context.stderr, `warning: what the holds match is not shown: ${messageOf(error)}\n`);
+    await write(context.stderr, `warning: ${matchesNotShownNotice({ cause: messageOf(error) }).message}\n`);
     return describeHolds(undefined, inForce);
   });
 
   await writeOutput(context, json, { holds }, lines.join('\n') || 'No legal holds.');
 };
+
+const heldCodesPendingNotice = defineNotice({
+  code: 'privacy.held_codes_pending',
+  harmlessBecause: 'The hold is stored and in force, and its codes are read again later.',
+  message: ({ cause }: { cause: string }) => `its codes in the lake could not be read yet: ${cause}`,
+});
 
 /** Implements `lastro hold`. */
 export const holdCommand = async (
@@ -261,7 +274,7 @@ export const holdCommand = async (
       await withLakeDeps({ config, pool: db, lake }, async (deps) =>
         refreshHeldCodes(deps, await readHolds(db)),
       ).catch((error: unknown) =>
-        write(context.stderr, `warning: its codes in the lake could not be read yet: ${messageOf(error)}\n`),
+        write(context.stderr, `warning: ${heldCodesPendingNotice({ cause: messageOf(error) }).message}\n`),
       );
   });
 };

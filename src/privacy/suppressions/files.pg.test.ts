@@ -18,6 +18,7 @@ import { openScreening } from '../../platform/privacy/screening.ts';
 import { suppressionDeps } from '../../platform/privacy/suppressions.ts';
 import { newSecrets } from '../../platform/security/installation-secrets.ts';
 import { openConfiguredStore } from '../../platform/store/configured-store.ts';
+import { noticeTexts } from '../../shared/notice.ts';
 
 let site: ReturnsSite;
 beforeEach(async () => {
@@ -256,7 +257,7 @@ it('reports a write that began before an erasure', async () => {
   const screening = await openScreening(suppressionDeps(parseConfig(site.env), site.pool()));
   await site.erase(zilda, 'R1');
 
-  expect(await screening.record(site.pool(), 't.a')).toEqual([
+  expect(noticeTexts(await screening.record(site.pool(), 't.a'))).toEqual([
     expect.stringContaining('(R1) began during this write'),
   ]);
   expect(await site.returns('R1')).toEqual(['t.a unchecked']);

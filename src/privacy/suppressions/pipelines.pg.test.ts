@@ -21,6 +21,7 @@ import type { RunOptions } from '../../pipelines/run.ts';
 import { withSession } from '../../pipelines/session.ts';
 import { consumeStream } from '../../pipelines/streams/consume-stream.ts';
 import { parseConfig } from '../../platform/config.ts';
+import type { Notice } from '../../shared/notice.ts';
 
 const [zilda, regina] = ['82640193740', '61520487371'];
 const leftOut = '1 record left out, as erased before (R1)';
@@ -353,7 +354,7 @@ const publish = async (...values: string[]): Promise<string[]> => {
     ...fixture.deps,
     gatherMs: 0,
     onCommit: () => ended.abort(),
-    notice: (text: string) => notices.push(text),
+    notice: ({ message }: Notice) => notices.push(message),
   };
   await consumeStream(deps, 'eventos', () => ({ read, close: async () => {} }), ended.signal);
   return notices;

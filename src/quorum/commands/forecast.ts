@@ -6,6 +6,7 @@ import { effect } from '../../platform/cli/effects.ts';
 import { integerOption } from '../../platform/cli/numbers.ts';
 import { table } from '../../platform/cli/table.ts';
 import { canonicalJson } from '../../shared/canonical-json.ts';
+import { printNotices } from '../../shared/notice.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import type { Violation } from '../contract.ts';
 import { english } from '../explain/wording-en.ts';
@@ -87,14 +88,13 @@ const announce = async (context: CliContext, area: string, found: readonly Found
   ]);
   const config = context.config();
   const pool = await context.postgres();
-  const notice = (message: string): void => void context.stderr.write(`${message}\n`);
   const losses = found.flatMap((one) => ('error' in one ? [] : [one]));
   const posted = await withOpened(openCommandOutbox(context), (outbox) =>
     announceLosses(
       {
         ...outbox,
         pool,
-        notice,
+        notice: printNotices(context.stderr),
         clock: () => new Date(),
         serviceNow: configuredServiceNow(config),
       },
@@ -102,7 +102,9 @@ const announce = async (context: CliContext, area: string, found: readonly Found
       losses,
     ),
   );
-  notice(`notified ${area} of ${plainCount(posted, 'new loss', 'new losses')} (${losses.length} in total)`);
+  context.stderr.write(
+    `notified ${area} of ${plainCount(posted, 'new loss', 'new losses')} (${losses.length} in total)\n`,
+  );
 };
 
 /** Sort key: cases without quorum first, then future losses by date, then invalid cases. */

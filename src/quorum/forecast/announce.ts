@@ -3,6 +3,7 @@ import type { Pool } from 'pg';
 import { reportOutcome, type ServiceNow } from '../../platform/jobs/incidents.ts';
 import { type OutboxDeps, postMessage } from '../../platform/messaging/outbox.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
+import type { OnNotice } from '../../shared/notice.ts';
 import type { Forecast } from './forecast.ts';
 
 /** A company that has no quorum or will lose it, identified by the name of its case. */
@@ -12,7 +13,7 @@ export type AnnounceDeps = OutboxDeps & {
   readonly pool: Pool;
   readonly clock: () => Date;
   readonly serviceNow?: ServiceNow | undefined;
-  readonly notice: (message: string) => void;
+  readonly notice: OnNotice;
 };
 
 /**

@@ -13,6 +13,7 @@ import { recordAudit } from '../../platform/security/audit.ts';
 import { configuredStoreUrl } from '../../platform/store/configured-store.ts';
 import type { Store } from '../../platform/store/store.ts';
 import { showBytes } from '../../shared/bytes.ts';
+import { defineNotice } from '../../shared/notice.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import { requireBackupRole, runBackup } from '../backup.ts';
 import { openBackupStore } from '../backup-store.ts';
@@ -245,6 +246,20 @@ const discard = async (
   });
 };
 
+const severalTimelinesNotice = defineNotice({
+  code: 'recovery.several_timelines',
+  harmlessBecause: 'The command changes nothing, and its verdict names the timeline that it checked.',
+  message: ({ timeline }: { timeline: number }) =>
+    `another server has also written to this store. To restore the running one, add --timeline ${timeline}`,
+});
+
+const otherDatabaseNotice = defineNotice({
+  code: 'recovery.other_database',
+  harmlessBecause: 'The command changes nothing, and its verdict names the database that it checked.',
+  message: ({ system, running }: { system: string; running: string }) =>
+    `these are the backups of database ${system}. The running one, ${running}, has none in this store`,
+});
+
 const verify = (
   context: CliContext,
   { json, ...target }: Json & { system?: string; timeline?: number },
@@ -271,18 +286,14 @@ const verify = (
 
     await writeOutput(context, json, verdict, verdictText(verdict));
     if (verdict.needsTimeline && target.timeline === undefined)
-      context.stderr.write(
-        `warning: another server has also written to this store. To restore the running one, add --timeline ${verdict.timeline}\n`,
-      );
+      context.stderr.write(`warning: ${severalTimelinesNotice({ timeline: verdict.timeline }).message}\n`);
     for (const id of verdict.broken)
       context.stderr.write(
         `If the files cannot be recovered, give up that backup with \`lastro backup discard ${id}\`; see docs/runbooks/backup-lost.md.\n`,
       );
     if (hasOwnBackups) for (const other of others) context.stderr.write(`${otherSystemText(other)}\n`);
     else if (running !== undefined)
-      context.stderr.write(
-        `warning: these are the backups of database ${verdict.system}. The running one, ${running}, has none in this store\n`,
-      );
+      context.stderr.write(`warning: ${otherDatabaseNotice({ system: verdict.system, running }).message}\n`);
     noteSharedFolder(context, store);
   });
 

@@ -40,6 +40,7 @@ import { installationKeys } from '../../platform/security/installation-secrets.t
 import { publicJwks } from '../../platform/security/signing-keys.ts';
 import { loadErasureReplay } from '../../privacy/privacy.ts';
 import { messageOf } from '../../shared/errors.ts';
+import { defineNotice } from '../../shared/notice.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import type { ReconcileRequest } from '../contract.ts';
 import { type DeskReplayDeps, narrowReaders, replayDesk } from './desk.ts';
@@ -49,6 +50,13 @@ type LoadQueues = () => Promise<readonly Queue<object>[]>;
 
 const openLakeFor = (request: ReconcileRequest) =>
   openConfiguredLake({ ...request, isReadOnly: request.mode === 'drill' });
+
+const publicationBehindNotice = defineNotice({
+  code: 'recovery.publication_behind',
+  harmlessBecause: "The lake's own catalog is reconciled, and a worker publishes it again.",
+  message: ({ cause }: { cause: string }) =>
+    `Glue or the Hive manifests are not updated yet; a worker retries: ${cause}`,
+});
 
 /**
  * Brings a restored database and the object store into agreement: reapplies the recovery journal, recovers
@@ -133,9 +141,7 @@ export const reconcile = (
       await expireErased();
       await archiving.cleanUpReconciledArchive(deps);
       await publish().catch((error: unknown) =>
-        process.emitWarning(
-          `Glue or the Hive manifests are not updated yet; a worker retries: ${messageOf(error)}`,
-        ),
+        process.emitWarning(publicationBehindNotice({ cause: messageOf(error) }).message),
       );
     }
     return { result, text: reconciliationText(result, mode) };

@@ -1,5 +1,16 @@
+import type { HarmlessCode } from './harmless.ts';
+
+type QueryNoticeCode = HarmlessCode<{
+  masked_column: 'The query stores nothing, and computes exactly what its SQL says over the values that the reader may see.';
+  hidden_default: 'The parameter is visibly empty, and only a value that may be personal is withheld.';
+  not_a_pseudonym: 'The comparison is evaluated as written, and matches nobody instead of somebody else.';
+  null_pseudonym: 'The pseudonym is null, never that of somebody else, and the query stores nothing.';
+  ambiguous_number: 'The literal is read as SQL defines it, and the query stores nothing.';
+  ambiguous_date: 'The date is read in the documented order, and the query stores nothing.';
+}>;
+
 /** A reason why a query's result may not be what its author meant. `message` says it in English. */
-export type QueryNotice = { readonly message: string } & (
+export type QueryNotice = { readonly code: QueryNoticeCode; readonly message: string } & (
   | {
       readonly code: 'masked_column';
       readonly table: string;

@@ -3,6 +3,7 @@ import { resolvePipelineIncidents } from '../../pipelines/pipelines.ts';
 import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { configuredServiceNow } from '../../platform/jobs/incidents.ts';
 import { publishOrWarn } from '../../platform/journal/watch.ts';
+import { printNotices } from '../../shared/notice.ts';
 import { counted } from '../../shared/wording/counted.ts';
 import { type DroppedPipeline, dropPipeline, type PipelineDropRequest } from '../drop-pipeline.ts';
 import { withDeps } from './dependencies.ts';
@@ -49,7 +50,7 @@ export const dropPipelineCommand = async (
 
   if (!dropped.dryRun) {
     await publishOrWarn(context);
-    const notice = (message: string): void => void context.stderr.write(`${message}\n`);
+    const notice = printNotices(context.stderr);
     await resolvePipelineIncidents({ serviceNow: configuredServiceNow(config), notice }, name);
   }
   await writeOutput(context, json, dropped, describeDrop(dropped));

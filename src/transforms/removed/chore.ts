@@ -3,6 +3,7 @@ import { withOpened } from '../../platform/cli/context.ts';
 import type { Config } from '../../platform/config.ts';
 import { type Chore, everyMinute } from '../../platform/jobs/work.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
+import type { Notice } from '../../shared/notice.ts';
 import { recordedRemovals } from '../behind.ts';
 import { describeRemovals, removalNotice } from './notices.ts';
 import { recordDefinitions, removedTables } from './removed.ts';
@@ -32,7 +33,7 @@ export const definitionsChore: Chore<DefinitionWorkDeps> = {
 export const removalNotices = async (
   deps: DefinitionWorkDeps,
   known: readonly string[] = [],
-): Promise<string[]> => {
+): Promise<Notice[]> => {
   // The chore has just recorded them, so most passes need not look again.
   if ((await recordedRemovals(deps.db)).length === 0) {
     return [];

@@ -1,7 +1,9 @@
 /** Says what depends on a table that no definition builds, and what to do about it. */
+
 import { dependentModels } from '../../lake/lake.ts';
 import { pipelineTables } from '../../pipelines/pipelines.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
+import { defineNotice, type Notice } from '../../shared/notice.ts';
 import { publishedTablesSql } from '../behind.ts';
 import { consolidationOwner, pipelineOwning } from './declared.ts';
 import type { RemovedTable } from './removed.ts';
@@ -72,8 +74,12 @@ export const removalAdvice = ({
   `To drop it${downstream.length > 0 ? ' once no table reads it' : ''}, run \`${dropCommand}\`. To keep it, run \`${keepCommand}\`.`,
 ];
 
-export const removalNotice = (removal: Removal): string =>
-  [
-    `${removal.table} is no longer refreshed, because its definition was removed.`,
-    ...removalAdvice(removal),
-  ].join(' ');
+const definitionRemovedNotice = defineNotice({
+  code: 'transforms.definition_removed',
+  harmlessBecause: 'The user removed the definition, and the table keeps its rows until they drop it.',
+  message: ({ table, advice }: { table: string; advice: readonly string[] }) =>
+    [`${table} is no longer refreshed, because its definition was removed.`, ...advice].join(' '),
+});
+
+export const removalNotice = (removal: Removal): Notice =>
+  definitionRemovedNotice({ table: removal.table, advice: removalAdvice(removal) });

@@ -1,4 +1,5 @@
 // @module-tag slow
+
 import { randomUUID } from 'node:crypto';
 import { cp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -17,6 +18,7 @@ import { markModel, openConfiguredLake } from '../../lake/lake.ts';
 import { parseConfig } from '../../platform/config.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { savePublication } from '../../publish/publications.ts';
+import { noticeTexts } from '../../shared/notice.ts';
 import { publicationsBehind, tablesBehind } from '../behind.ts';
 import { definitionsChore, removalNotices } from './chore.ts';
 
@@ -38,7 +40,7 @@ const noticesOf = async (
   };
 
   await definitionsChore.open(deps)();
-  return removalNotices(deps, known);
+  return noticeTexts(await removalNotices(deps, known));
 };
 
 const named = async (settings?: NodeJS.ProcessEnv): Promise<string[]> =>

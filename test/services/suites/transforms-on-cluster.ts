@@ -25,7 +25,7 @@ SELECT total FROM result WHERE total > 790`;
 export const transformsOnCluster = async (fixture: PipelineFixture): Promise<void> => {
   const notices: string[] = [];
   await using folder = await openTransforms(
-    { deps: { ...fixture.deps, notice: (message) => notices.push(message) } },
+    { deps: { ...fixture.deps, notice: ({ message }) => notices.push(message) } },
     { 'arquivos/cluster.sql': runningTotal, 'arquivos/duck.sql': `-- dialect: duckdb\n${runningTotal}` },
   );
 

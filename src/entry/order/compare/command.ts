@@ -72,7 +72,7 @@ const compare = async (context: CliContext, api: Client, file: string, options: 
   const simulate: Simulate = (request) => send({ ...request, areaId: request.areaId ?? area });
   const text = asUtf8(file === '-' ? context.stdin : chunksOf({ name: file, path: file }), file);
   const progress = openProgressLine(context.stderr);
-  progress.notice(
+  progress.print(
     "The comparison uses today's facts, so powers or limits that have changed since the old verdict can cause a difference.",
   );
 
@@ -86,7 +86,7 @@ const compare = async (context: CliContext, api: Client, file: string, options: 
         lastLine = row.line;
         addToSummary(summary, row);
         if (row.outcome === 'invalid') {
-          progress.notice(printable(`line ${row.line}: ${row.detail}`));
+          progress.print(printable(`line ${row.line}: ${row.detail}`));
         }
         progress.show(() => countsText(summary));
         yield row;
@@ -96,7 +96,7 @@ const compare = async (context: CliContext, api: Client, file: string, options: 
       if (lastLine === 0) {
         throw error;
       }
-      progress.notice(printable(`Stopped after line ${lastLine}: ${messageOf(error)}`));
+      progress.print(printable(`Stopped after line ${lastLine}: ${messageOf(error)}`));
     }
   }
 

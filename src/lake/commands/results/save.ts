@@ -4,6 +4,7 @@ import { columnNames } from '../../../platform/columns/names.ts';
 import { quoteName } from '../../../platform/duckdb/session.ts';
 import { ExpectedError } from '../../../platform/errors.ts';
 import { openScreening } from '../../../platform/privacy/screening.ts';
+import { noticeTexts } from '../../../shared/notice.ts';
 import { plainCount } from '../../../shared/wording/counted.ts';
 import { type CommitDeps, commit } from '../../commit.ts';
 import { ownerProperty, personalProperty, type Readers } from '../../iceberg/governance.ts';
@@ -132,7 +133,7 @@ export const saveResult = async (
 
   return [
     `Saved ${plainCount(result.rows - leftOut, 'row')} into ${into} (${names.join(', ')}).`,
-    ...notices,
+    ...noticeTexts(notices),
     ...(closed ? [`It is closed over the API, because ${closed}.`] : []),
     ...(personal.size > 0 && !closed
       ? [`Personal, as in its sources: ${[...personal.keys()].join(', ')}.`]

@@ -125,6 +125,9 @@ export const writeAvro = (
   return Buffer.concat(parts);
 };
 
+/** An error that already names its file. */
+class AvroFileError extends Error {}
+
 export type AvroFile = { schema: AvroSchema; metadata: Record<string, string>; records: AvroRecord[] };
 
 /**
@@ -135,13 +138,13 @@ export const readAvro = (bytes: Buffer, name: string): AvroFile => {
   try {
     return decodeFile(bytes, name);
   } catch (error) {
-    if (messageOf(error).startsWith(name)) throw error;
+    if (error instanceof AvroFileError) throw error;
     throw new Error(`${name} is not a valid Avro file: ${messageOf(error)}`, { cause: error });
   }
 };
 
 const decodeFile = (bytes: Buffer, name: string): AvroFile => {
-  const fail = (why: string): Error => new Error(`${name} is not a valid Avro file: ${why}`);
+  const fail = (why: string): Error => new AvroFileError(`${name} is not a valid Avro file: ${why}`);
   if (!bytes.subarray(0, 4).equals(magic)) throw fail('it does not begin with Obj\\x01');
   const header = headerType.decode(bytes, 4) as { value?: Record<string, Buffer>; offset: number };
   if (!header.value || header.offset < 0) throw fail('its header is truncated');
@@ -188,7 +191,7 @@ const decompressor = (codec: string, name: string): ((block: Buffer) => Buffer) 
     case 'zstandard':
       return (block) => zstdDecompressSync(block, blockLimit);
     default:
-      throw new Error(
+      throw new AvroFileError(
         `${name} is compressed with ${codec}; supported codecs are null, deflate and zstandard. Set write.avro.compression-codec to gzip (deflate) on the table and rewrite its manifests`,
       );
   }

@@ -1,6 +1,7 @@
 import type { Db } from '../../../platform/postgres/pool.ts';
 import { readHolds } from '../../../platform/privacy/holds.ts';
 import { messageOf } from '../../../shared/errors.ts';
+import { defineNotice, type Notice } from '../../../shared/notice.ts';
 import { plainCount } from '../../../shared/wording/counted.ts';
 import { formatTableName } from '../../iceberg/catalog.ts';
 import { planFiles } from '../../iceberg/scan/scan.ts';
@@ -94,16 +95,34 @@ export const markSuperseding = async (
     ]);
 };
 
-export const readAgainText = ([first, ...others]: readonly string[], deletion: string): string =>
-  `${first}${others.length > 0 ? ` and ${plainCount(others.length, 'more file')} are` : ' is'} read again, which brings back any rows deleted since (last by ${deletion}); repeat lastro table delete if they must stay out`;
+export const readAgainNotice = defineNotice({
+  code: 'lake.file_read_again',
+  harmlessBecause:
+    'The user delivered the file again, erased people still stay out, and a rollback undoes the run.',
+  message: ({ files: [first, ...others], deletion }: { files: readonly string[]; deletion: string }) =>
+    `${first}${others.length > 0 ? ` and ${plainCount(others.length, 'more file')} are` : ' is'} read again, which brings back any rows deleted since (last by ${deletion}); repeat lastro table delete if they must stay out`,
+});
+
+const heldRowsKeptNotice = defineNotice({
+  code: 'lake.held_rows_kept',
+  harmlessBecause: 'It reports that the held rows were copied, as the hold requires.',
+  message: heldCopyText,
+});
+
+const heldRowsPendingNotice = defineNotice({
+  code: 'lake.held_rows_pending',
+  harmlessBecause: "The rows stay in the table's earlier snapshots, and maintenance tries again.",
+  message: ({ problem, cause }: { problem: string; cause: string }) =>
+    `${problem}, and maintenance will try again: ${cause}`,
+});
 
 /** Preserves the rows under a legal hold that a commit removed from a table, and returns notices for the user. */
 export const heldCopyNotices = async (
   { lake, pool }: { lake: { holds?: Pick<LakeHolds, 'keep'> | undefined }; pool: Db },
   table: string,
-): Promise<string[]> => {
+): Promise<Notice[]> => {
   try {
-    return ((await lake.holds?.keep(table)) ?? []).map(heldCopyText);
+    return ((await lake.holds?.keep(table)) ?? []).map(heldRowsKeptNotice);
   } catch (error) {
     const mayBeHeld = await readHolds(pool).then(
       (holds) => holds.length > 0,
@@ -112,6 +131,6 @@ export const heldCopyNotices = async (
     const problem = mayBeHeld
       ? 'replaced rows under a legal hold are not copied yet'
       : 'the codes in replaced rows are not recorded for later erasures yet';
-    return [`${problem}, and maintenance will try again: ${messageOf(error)}`];
+    return [heldRowsPendingNotice({ problem, cause: messageOf(error) })];
   }
 };

@@ -2,6 +2,7 @@ import { quoteName } from '../../../platform/duckdb/session.ts';
 import type { Db } from '../../../platform/postgres/pool.ts';
 import { monthsText } from '../../../platform/privacy/retention.ts';
 import { messageOf } from '../../../shared/errors.ts';
+import { defineNotice, type Notice } from '../../../shared/notice.ts';
 import { counted } from '../../../shared/wording/counted.ts';
 import { formatTableName } from '../../iceberg/catalog.ts';
 import { currentSchema } from '../../iceberg/metadata.ts';
@@ -64,21 +65,33 @@ const countExpired = async (deps: LakeDeps, period: TablePeriod, snapshotId: str
   return expired;
 };
 
+const expiredRowsStoredNotice = defineNotice({
+  code: 'lake.expired_rows_stored',
+  harmlessBecause: 'Workers delete the rows at their next nightly run.',
+  message: ({ expired, period, table }: { expired: number; period: string; table: string }) =>
+    `stored ${counted(expired, 'row')} past the table's period (${period}). Workers delete such rows each night; to do it now, run \`lastro retention ${table} --apply\``,
+});
+
+const periodUncheckedNotice = defineNotice({
+  code: 'lake.period_unchecked',
+  harmlessBecause: 'Workers apply the period each night, whatever this check finds.',
+  message: ({ cause }: { cause: string }) =>
+    `could not check the rows against the table's retention period: ${cause}`,
+});
+
 /** Returns a notice if a commit stored rows that are past the table's period. Never throws, since the commit stands. */
 export const expiredRowNotices = async (
   deps: LakeDeps,
   table: Table,
   snapshotId: string,
-): Promise<string[]> => {
+): Promise<Notice[]> => {
   try {
     const period = await periodOf(deps.pool, table);
     const expired = period ? await countExpired(deps, period, snapshotId) : 0;
     if (!period || expired === 0) return [];
 
-    return [
-      `stored ${counted(expired, 'row')} past the table's period (${periodText(period)}). Workers delete such rows each night; to do it now, run \`lastro retention ${period.table} --apply\``,
-    ];
+    return [expiredRowsStoredNotice({ expired, period: periodText(period), table: period.table })];
   } catch (error) {
-    return [`could not check the rows against the table's retention period: ${messageOf(error)}`];
+    return [periodUncheckedNotice({ cause: messageOf(error) })];
   }
 };

@@ -2,7 +2,9 @@
  * Decides which columns of an alert query's result are safe to show in a notification, and which ones split the result
  * into separate alerts (for example, one alert for each `uf`).
  */
+
 import { allRows } from '../../../platform/duckdb/session.ts';
+import { defineNotice } from '../../../shared/notice.ts';
 import { ModelError, type SqlModel } from '../../model-registry/model.ts';
 import { cpfColumns } from '../../policies/cpf-columns.ts';
 import { lower } from '../../query/parse-tree/node.ts';
@@ -39,6 +41,21 @@ const safeColumns = async (deps: ModelDeps, sql: string, columns: readonly Colum
   return columns.filter(({ name }) => impersonal.includes(name) && !cpfs.includes(name));
 };
 
+const alertColumnWithheldNotice = defineNotice({
+  code: 'lake.alert_column_withheld',
+  harmlessBecause: 'The alert still fires, and only withholds a value that may be personal.',
+  message: ({ place, name }: { place: string; name: string }) =>
+    `${place}: the alert leaves out ${name}, which may be personal data`,
+});
+
+const alertKeyWithheldNotice = defineNotice({
+  code: 'lake.alert_key_withheld',
+  harmlessBecause:
+    'The alert still fires and counts every row, and only withholds a value that may be personal.',
+  message: ({ place, name }: { place: string; name: string }) =>
+    `${place}: the alert does not show ${name}, and does not notify again for another ${name}. If ${name} is not personal data, add \`-- label: ${name}\` below that line`,
+});
+
 /**
  * Picks the shown and key columns from `alert_rows`, the result of `sql`. A text column may hold undeclared personal
  * data, so it is shown only if `-- show:` or `-- label:` lists it.
@@ -69,12 +86,9 @@ export const alertColumns = async (
 
   for (const column of columns.filter((each) => !allowed.includes(each))) {
     const { name } = column;
-    if (has(requested, name))
-      deps.notice?.(`${place}: the alert leaves out ${name}, which may be personal data`);
+    if (has(requested, name)) deps.notice?.(alertColumnWithheldNotice({ place, name }));
     else if (has(keyNames, name) && safe.includes(column))
-      deps.notice?.(
-        `${place}: the alert does not show ${name}, and does not notify again for another ${name}. If ${name} is not personal data, add \`-- label: ${name}\` below that line`,
-      );
+      deps.notice?.(alertKeyWithheldNotice({ place, name }));
   }
 
   return { shown: allowed.slice(0, maxShownColumns), key: allowed.filter(({ name }) => has(keyNames, name)) };

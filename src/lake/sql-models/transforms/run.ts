@@ -1,4 +1,5 @@
 /** Refreshes transforms. Each table has its own lease, run and commit, whichever command builds it. */
+
 import { ExpectedError, expectedError } from '../../../platform/errors.ts';
 import { runLeaseFor } from '../../../platform/jobs/run-lease.ts';
 import {
@@ -12,6 +13,7 @@ import {
 import { whenFree } from '../../../platform/jobs/when-free.ts';
 import { assertFence } from '../../../platform/ledger/leases.ts';
 import { type Tx, transaction } from '../../../platform/postgres/pool.ts';
+import type { OnNotice } from '../../../shared/notice.ts';
 import { ModelError, transformOwner } from '../../model-registry/model.ts';
 import {
   builtHashes,
@@ -104,9 +106,9 @@ const build = async (
   const { runId, fence, signal, note } = run;
   const { model, alerts, explain } = transform;
   const begun = performance.now();
-  const notice = (message: string): void => {
-    note(message);
-    deps.notice?.(message);
+  const notice: OnNotice = (each) => {
+    note(each.message);
+    deps.notice?.(each);
   };
 
   const built = (await builtHashes(deps.pool, [model.table])).get(model.table);

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Db, Tx } from '../../../platform/postgres/pool.ts';
+import { defineNotice } from '../../../shared/notice.ts';
 import { acceptanceOf } from '../../plan/plan-file.ts';
 import { isCheckFile, type PlanSql } from '../../plan/plan-folder.ts';
 import { statementsOf } from '../../plan/statements.ts';
@@ -156,6 +157,12 @@ const buildAndRecord = async (target: Target, request: Request, last: Outcome): 
   return attempt({ filled: filled.map(({ identity }) => identity), copies: earlier.copies });
 };
 
+const transformationDoubtNotice = defineNotice({
+  code: 'migrate.transformation_doubt',
+  harmlessBecause: 'No proof passes until the finding is fixed or accepted.',
+  message: ({ words }: { words: string }) => words,
+});
+
 /**
  * Runs the files of transform/ from nothing. A `….check.sql` file is an assertion: its query must return no rows. The
  * rows of a failure stay in `home` until the next transformation.
@@ -191,6 +198,6 @@ export const transform = async (
   });
 
   for (const { words } of doubts.filter(({ finding }) => !acceptanceOf(accepted, finding))) {
-    notify?.(words);
+    notify?.(transformationDoubtNotice({ words }));
   }
 };

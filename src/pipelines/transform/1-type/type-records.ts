@@ -1,7 +1,7 @@
 import { INTEGER, TIMESTAMPTZ, timestampTZValue, VARCHAR } from '@duckdb/node-api';
 import { duckType } from '../../../lake/lake.ts';
 import { type DuckSession, quoteName, quoteText } from '../../../platform/duckdb/session.ts';
-import { plainCount } from '../../../shared/wording/counted.ts';
+import type { Notice } from '../../../shared/notice.ts';
 import type { Pipeline } from '../../definition/declaration.ts';
 import { ContractError } from '../../errors.ts';
 import type { IndexedCapture } from '../../extract/capture-sets.ts';
@@ -9,6 +9,7 @@ import { modesOf } from '../../schema/contract.ts';
 import { fieldDoc, maxNewColumns, openNames } from '../../schema/new-columns.ts';
 import type { ResultColumn } from '../../schema/silver-tables.ts';
 import { openStage, type Relation, type Tables, view, workFolder } from '../workspace.ts';
+import { fieldAbsentNotice, fieldAddedNotice, textFieldAddedNotice, tooManyFieldsNotice } from './notices.ts';
 import { recordsPerResponse } from './read-records.ts';
 import { type SharingDeps, typeShared } from './shared-typing.ts';
 import {
@@ -30,7 +31,7 @@ export type Typed = Tables<'captures' | 'typed' | 'faults'> & {
   /** True if the keys arrived in strictly ascending order, which proves that there are no duplicates. */
   readonly hasDistinctKeys: boolean;
   /** Messages about declared fields that no record has, and about new fields. */
-  readonly notices: readonly string[];
+  readonly notices: readonly Notice[];
 };
 
 /**
@@ -298,10 +299,8 @@ const loadFaults = async (
   return faults;
 };
 
-const addedNotices = (fields: readonly TypedField[], known: ReadonlyMap<string, string>): string[] =>
-  fields
-    .filter(({ field }) => !known.has(field))
-    .map(({ field, type }) => `new field ${JSON.stringify(field)}: added as ${type}`);
+const addedNotices = (fields: readonly TypedField[], known: ReadonlyMap<string, string>): Notice[] =>
+  fields.filter(({ field }) => !known.has(field)).map(({ field, type }) => fieldAddedNotice({ field, type }));
 
 /**
  * @throws ContractError if a declared field is missing from every record and the data contract forbids column
@@ -311,7 +310,7 @@ const noticesOf = (
   pipeline: Pipeline,
   { known, table }: Pick<BatchTarget, 'known' | 'table'>,
   summaries: readonly BatchSummary[],
-): string[] => {
+): Notice[] => {
   const gone = summaries.some(({ counts }) => counts.rows + counts.others > 0)
     ? Object.keys(pipeline.silver.columns).filter((column) =>
         summaries.every(({ missing }) => missing.includes(column)),
@@ -328,15 +327,11 @@ const noticesOf = (
   const fields = new Set(added.flatMap(({ field }) => field ?? []));
   const tooMany = summaries.reduce((max, summary) => Math.max(max, summary.tooMany), 0);
   return [
-    ...(table ? [] : gone).map((column) => `no record has the field of column ${column}`),
+    ...(table ? [] : gone).map((column) => fieldAbsentNotice({ column })),
     ...[...fields]
       .filter((field) => !known.has(field))
       .sort()
-      .map((field) => `new field ${JSON.stringify(field)}: added as a text column`),
-    ...(tooMany > 0
-      ? [
-          `${plainCount(tooMany, 'more field was', 'more fields were')} quarantined: a table accepts at most ${maxNewColumns} undeclared fields`,
-        ]
-      : []),
+      .map((field) => textFieldAddedNotice({ field })),
+    ...(tooMany > 0 ? [tooManyFieldsNotice({ tooMany, maxNewColumns })] : []),
   ];
 };

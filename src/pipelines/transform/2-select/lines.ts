@@ -2,6 +2,7 @@ import { currentSchema, duckType, findTable, type PrimitiveType, screenRows } fr
 import { type DuckSession, quoteName } from '../../../platform/duckdb/session.ts';
 import { ExpectedError } from '../../../platform/errors.ts';
 import { openScreening, type Screening } from '../../../platform/privacy/screening.ts';
+import { defineNotice } from '../../../shared/notice.ts';
 import { plainCount } from '../../../shared/wording/counted.ts';
 import { type Pipeline, reservedColumns } from '../../definition/declaration.ts';
 import { type CaptureSet, capturesOf, type IndexedCapture } from '../../extract/capture-sets.ts';
@@ -40,6 +41,20 @@ export const storedColumns = async ({ lake }: SilverDeps, { name, silver }: Pipe
   // Skip columns that were created for an undeclared field but have since been declared.
   return { table, stored, known: fieldsOf(stored.filter((column) => !(column.name in silver.columns))) };
 };
+
+const fieldUndeclaredNotice = defineNotice({
+  code: 'pipelines.field_undeclared',
+  harmlessBecause: "The field's values are still stored.",
+  message: ({ field }: { field: string }) =>
+    `field ${JSON.stringify(field)} is no longer declared; list it in silver.ignore to leave it out`,
+});
+
+const sourceTruncatedNotice = defineNotice({
+  code: 'pipelines.source_truncated',
+  harmlessBecause: 'Silver follows its source, and bronze keeps the earlier rows.',
+  message: ({ times }: { times: number }) =>
+    `the source was truncated ${plainCount(times, 'time')}: its earlier rows were removed`,
+});
 
 /**
  * Converts the capture sets' responses to typed records, and selects silver's rows from them (step 2). With
@@ -85,10 +100,7 @@ export const readLines = async (
   const { key, sql } = pipeline.silver;
   const undeclared = [...fieldsOf(typed.columns)]
     .filter(([field, name]) => !known.has(field) && stored.some((column) => column.name === name))
-    .map(
-      ([field]) =>
-        `field ${JSON.stringify(field)} is no longer declared; list it in silver.ignore to leave it out`,
-    );
+    .map(([field]) => fieldUndeclaredNotice({ field }));
   // The typed Parquet files can be reused as silver's data files only if their rows are unchanged.
   const areRowsUnchanged = sql === undefined && !suppressed && incoming === arrived;
   const found = {
@@ -110,7 +122,7 @@ export const readLines = async (
   }
   const emptying = await stageEmptied(session, pipeline, found);
   if (!emptying) return found;
-  const notice = `the source was truncated ${plainCount(emptying.times, 'time')}: its earlier rows were removed`;
+  const notice = sourceTruncatedNotice({ times: emptying.times });
   return { ...found, emptied: emptying.emptied, notices: [...found.notices, notice] };
 };
 

@@ -1,5 +1,6 @@
 import { firstError } from '../../../shared/errors.ts';
 import { maskText } from '../../../shared/mask.ts';
+import type { NoticeText } from '../../../shared/notice.ts';
 import { LeaseHeldError } from '../../ledger/leases.ts';
 import type { Db } from '../../postgres/pool.ts';
 
@@ -37,7 +38,7 @@ export type JobOutcome = SetAside & {
   readonly incomplete?: readonly string[];
   /** The lines in which the command says what it did. Empty if it had no work. */
   readonly summary?: readonly string[];
-  readonly notices?: readonly string[];
+  readonly notices?: readonly NoticeText[];
   readonly error?: string;
 };
 

@@ -80,7 +80,10 @@ const termOn = (
     return reached.find(({ value }) => isWithin(side, value))?.value;
   });
 
-const unjoined = ({ partition }: Scope): Need => ({ reason: `joins it without ${partition}` });
+const unjoined = ({ partition }: Scope): Need => ({
+  reason: `joins it without ${partition}`,
+  isUnjoined: true,
+});
 
 const fromOptionalSide = ({ partition }: Scope): Need => ({
   reason: `takes ${partition} from the optional side of an outer join`,

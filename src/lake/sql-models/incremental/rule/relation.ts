@@ -6,7 +6,10 @@ import { fieldTerm, type Names, type Slot, type Term } from './terms.ts';
  * What a query needs of a relation. Either each row can only affect the partition `key`, and only if it passes
  * `filters`, or `reason` says why a row may affect any partition. A reason continues "its SQL …".
  */
-export type Need = Keyed | { readonly reason: string };
+export type Need = Keyed | Untraced;
+
+/** `isUnjoined`: the table is joined without the partition, which is ordinary for a lookup table. */
+export type Untraced = { readonly reason: string; readonly isUnjoined?: true };
 
 export type Keyed = { readonly key: Term; readonly filters: readonly Term[] };
 

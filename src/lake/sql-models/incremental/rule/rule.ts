@@ -18,7 +18,7 @@ import type { Field } from '../../translation/scope.ts';
 import type { Query } from '../../translation/syntax.ts';
 import { type FunctionKinds, functionKinds } from './functions.ts';
 import { analyseQuery } from './query.ts';
-import { type Relation, type Scope, Unprovable } from './relation.ts';
+import { type Relation, type Scope, Unprovable, type Untraced } from './relation.ts';
 import { isSlot, printTerm, type Slot, slotsOf, type Term } from './terms.ts';
 
 /** One way in which a table's rows reach the result, as DuckDB's SQL over the table's columns. */
@@ -111,7 +111,7 @@ const describeTerms = async (
   }
 };
 
-type Use = { readonly table: string; readonly feed?: Feed; readonly reason?: string };
+type Use = { readonly table: string; readonly feed?: Feed } & Partial<Untraced>;
 
 /** A CTE is analysed anew for each reference, which a chain of CTEs could multiply without bound. */
 const maxSlots = 200_000;
@@ -148,7 +148,7 @@ const openScope = (
       columns,
       isOpen: false,
       need: async (need) => {
-        if ('reason' in need) return void uses.push({ table: full, reason: need.reason });
+        if ('reason' in need) return void uses.push({ table: full, ...need });
 
         const column = isSlot(need.key) ? nameOf(need.key) : undefined;
         uses.push({ table: full, feed: { key: print(need.key), column, filters: need.filters.map(print) } });
@@ -189,19 +189,22 @@ const analyse = async (connection: DuckDBConnection, request: RuleRequest): Prom
   await result.need({ key: column.slot, filters: [] });
 
   const sources = new Map<string, SourceRule>();
+  let obstacle: string | undefined;
   for (const [table, own] of Map.groupBy(uses, (use) => use.table)) {
     const feeds = new Map(own.flatMap(({ feed }) => (feed ? [[JSON.stringify(feed), feed] as const] : [])));
-    const reason = own.find((use) => use.reason !== undefined)?.reason;
+    const untraced = own.find((use) => use.reason !== undefined);
+    const reason = untraced?.reason;
+    if (!untraced?.isUnjoined) {
+      obstacle ??= reason;
+    }
+
     const columns = readColumns(statement, table, request.tables.get(table) ?? []);
     sources.set(table, { feeds: reason === undefined ? [...feeds.values()] : [], reason, columns });
   }
 
   const reasons = [...sources.values()].map(({ reason }) => reason);
   if (reasons.includes(undefined)) return { sources };
-  throw new Unprovable(
-    reasons.find((reason) => !reason?.startsWith('joins it')) ??
-      `does not take ${request.partition} from a table`,
-  );
+  throw new Unprovable(obstacle ?? `does not take ${request.partition} from a table`);
 };
 
 /** Finds the rule of a query. It reads no rows, and needs no tables in the session. */
