@@ -13,7 +13,7 @@ import {
 import { changedFiles, keptStatements, recordTexts, unappliedText } from '../state/applied.ts';
 import { dropObjects } from '../state/dependents.ts';
 import { requireDiscarded } from '../state/discard.ts';
-import { withholdingAccess } from '../state/grants.ts';
+import { revokeRemoved, withholdingAccess } from '../state/grants.ts';
 import {
   findObjects,
   forgetDropped,
@@ -230,7 +230,8 @@ const undoOutdated = async (tx: Tx, request: Request, wanted: readonly Statement
 
   const skipsBlocks =
     outdated.relations.size > 0 && kept.some(({ text }) => /^(do|call|select) /i.test(text));
-  const notices = await lastingNotices(tx, await notUndone(tx, outdated, wanted));
+  const lasting = await revokeRemoved(tx, name, await notUndone(tx, outdated, wanted));
+  const notices = await lastingNotices(tx, lasting);
   if (skipsBlocks) {
     notices.push(blocksNotRepeatedNotice());
   }

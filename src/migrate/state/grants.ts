@@ -130,6 +130,61 @@ export const withholdingAccess = async <Result>(
   return result;
 };
 
+/** Returns those of the `given` privileges that a GRANT statement gives. Changes nothing. */
+const givenBy = async (tx: Tx, statement: string, given: readonly Given[]): Promise<Given[]> => {
+  const present = async (): Promise<Set<string>> =>
+    statementsOf((await readSecurables(tx)).flatMap(({ grants }) => grants));
+
+  await tx.query('SAVEPOINT trial');
+  for (const { undo } of given) {
+    if (undo !== null) {
+      await runUnless(tx, undo, missingObject);
+    }
+  }
+  const before = await present();
+  await runUnless(tx, statement, missingObject);
+  const after = await present();
+  await tx.query('ROLLBACK TO trial; RELEASE trial');
+
+  return given.filter(({ sql }) => after.has(sql) && !before.has(sql));
+};
+
+/**
+ * Revokes the privileges that these removed statements of `ddl/` and `views/` gave, and returns the other statements.
+ * A privilege that the object had before the file ran stays. The GRANT statements that the files still have run again.
+ */
+export const revokeRemoved = async (
+  tx: Tx,
+  migration: string,
+  removed: readonly string[],
+): Promise<string[]> => {
+  const { withheld, given } = await readAccess(tx, migration);
+  const ofDefinitions = given.filter(({ byTransformation }) => !byTransformation);
+
+  const revoked = new Set<Given>();
+  const others: string[] = [];
+  for (const statement of removed) {
+    const privileges = /^grant .* on /is.test(statement) ? await givenBy(tx, statement, ofDefinitions) : [];
+    if (privileges.length === 0) {
+      others.push(statement);
+    }
+    for (const privilege of privileges) {
+      revoked.add(privilege);
+    }
+  }
+  if (revoked.size === 0) {
+    return others;
+  }
+
+  for (const { undo } of revoked) {
+    if (undo !== null) {
+      await runUnless(tx, undo, missingObject);
+    }
+  }
+  await recordAccess(tx, migration, { withheld, given: given.filter((each) => !revoked.has(each)) });
+  return others;
+};
+
 /** Revokes what the last transformation granted on the objects that outlast it. */
 export const revokeTransformed = async (tx: Tx, migration: string): Promise<void> => {
   const { withheld, given } = await readAccess(tx, migration);
