@@ -71,11 +71,17 @@ it('values are unescaped and typed, also if the first is null, and can be part o
   ]);
 });
 
-it("a Delta table's partitions are not loaded, since they keep deleted rows", async () => {
-  await putDays('delta', 4);
-  await t.file('delta/_delta_log/0.json', '{}');
+it.each([
+  ['delta', '_delta_log/0.json', 'dt=1/0.parquet', ''],
+  ['flat', '_delta_log/0.json', '0.parquet', ''],
+  ['named', '_delta_log/0.json', '0.parquet', '0.parquet'],
+  ['hudi', '.hoodie/hoodie.properties', '2026/12/0.parquet', '**/*.parquet'],
+  ['iceberg', 'metadata/v1.metadata.json', 'data/dt=1/0.parquet', 'data'],
+])("a table's files are not loaded, since they keep deleted rows: %s", async (root, log, file, source) => {
+  await t.file(`${root}/${log}`, '{}');
+  await t.file(`${root}/${file}`, 'PAR1');
 
-  await expect(load('delta')).rejects.toThrow('export its current rows');
+  await expect(t.load(join(t.folder, root, source), `p.${root}`)).rejects.toThrow('export its current rows');
 });
 
 it("an unfinished job's files are skipped unless named", async () => {

@@ -28,6 +28,7 @@ import {
   subfolderSkippedNotice,
 } from './notices.ts';
 import { partsOfSameTable } from './other-formats.ts';
+import { listInStore, listLocalFolder, refuseTableFiles } from './table-folders.ts';
 
 export type SourceDeps = Scratch & {
   readonly s3?: S3Options;
@@ -44,13 +45,6 @@ const groupPatterns = extensionGroups.map(
 );
 /** Hidden files, Spark's `_SUCCESS`, Hadoop's folder markers and the lock file that Excel keeps beside an open workbook. */
 const auxiliaryName = /^([._]|~\$)|_\$folder\$$/;
-/** The logs of Delta and Hudi tables, whose partitions also keep the files of deleted rows. */
-const tableLogs = ['_delta_log', '.hoodie'];
-
-const tableFolderError = (folder: string): ExpectedError =>
-  new ExpectedError(
-    `${folder}: no data file found; it is a Delta or Hudi table, so export its current rows first`,
-  );
 /** Where Spark and Hadoop keep the files of a job that is running or has failed. */
 const stagingFolder = /^(_temporary$|\.spark-staging-)/;
 const hasPattern = (text: string): boolean => /[*?[{]/.test(text);
@@ -139,10 +133,6 @@ const filesInFolder = async (deps: SourceDeps, folder: string): Promise<string[]
   // A JSON file beside partitions is their manifest.
   const hasOwnData = own.some((path) => !path.endsWith('.json'));
 
-  if (!hasOwnData && names.some((name) => tableLogs.includes(name))) {
-    throw tableFolderError(folder);
-  }
-
   const partitions: string[][] = [];
   for (const path of paths.filter((each) => !files.has(each))) {
     if (hasOwnData || !isPartitionFolder(basename(path)))
@@ -156,7 +146,10 @@ const localFiles = async (deps: SourceDeps, source: string): Promise<LocalFile[]
   const found = await statOf(source);
   if (found && !found.isFile() && !found.isDirectory())
     return [await spool(deps, source, createReadStream(source))];
-  if (!found?.isDirectory() && (found || !hasPattern(source))) return [{ name: source, path: source }];
+  if (!found?.isDirectory() && (found || !hasPattern(source))) {
+    await refuseTableFiles(listLocalFolder, source, [resolve(source)]);
+    return [{ name: source, path: source }];
+  }
 
   const paths = found
     ? dataNames(deps, source, await filesInFolder(deps, source))
@@ -165,6 +158,11 @@ const localFiles = async (deps: SourceDeps, source: string): Promise<LocalFile[]
           (path) => !basename(path).startsWith('~$'),
         ),
       );
+  await refuseTableFiles(
+    listLocalFolder,
+    source,
+    paths.map((path) => resolve(path)),
+  );
   return paths.sort().map((path) => ({ name: path, path }));
 };
 
@@ -184,10 +182,6 @@ const matchingKeys = (
 
   const folder = pattern.replace(/(?<=[^/])$/, '/');
   const inFolder = listed.filter((key) => key.startsWith(folder));
-  if (tableLogs.some((log) => inFolder.some((key) => key.startsWith(`${folder}${log}/`)))) {
-    throw tableFolderError(url);
-  }
-
   return dataNames(deps, url, visibleKeys(deps, folder, committed(deps, url, inFolder)));
 };
 
@@ -198,6 +192,8 @@ const s3Files = async (deps: SourceDeps, url: string): Promise<LocalFile[]> => {
     await using _ = { [Symbol.asyncDispose]: close };
     const listed = await Array.fromAsync(store.list(pattern.replace(/[*?[{].*/s, '')), ({ key }) => key);
     const keys = matchingKeys(deps, url, pattern, listed);
+    await refuseTableFiles(listInStore(store), url, keys);
+
     const files: LocalFile[] = [];
     for (const key of keys.sort())
       files.push(

@@ -178,10 +178,14 @@ describe('file formats and locations', () => {
       });
       const prefix = `table-${log.length}`;
       await store.put(`${prefix}/${log}`, '{}');
-      await store.put(`${prefix}/dt=1/part-0.csv`, 'id\n1\n');
+      await store.put(`${prefix}/dt=1/part-0.parquet`, 'PAR1');
       await close();
 
-      await expect(t.load(`s3://inbox/${prefix}/`, 'f.delta')).rejects.toThrow(/Delta or Hudi table/);
+      for (const source of ['', 'dt=1/', '**/*.parquet']) {
+        await expect(t.load(`s3://inbox/${prefix}/${source}`, 'f.delta')).rejects.toThrow(
+          /a (Delta|Hudi) table/,
+        );
+      }
     },
   );
 
