@@ -9,13 +9,7 @@ import { nearest } from '../shared/edit-distance.ts';
 import { defineNotice, type Notice } from '../shared/notice.ts';
 import type { Consolidation } from './declared.ts';
 import { currentFolder } from './domains/stored-folder.ts';
-import {
-  type EventSchemas,
-  schemaOfTopic,
-  schemaProblem,
-  schemaSuffix,
-  subjectSuffix,
-} from './parsing/event-schemas.ts';
+import { type EventSchemas, schemaOfTopic, schemaSuffix, subjectSuffix } from './parsing/event-schemas.ts';
 
 /** The topics of the files that a table has loaded. Undefined if it has loaded none, so that any topic may still come. */
 const loadedTopics = async (db: Db, table: string): Promise<string[] | undefined> => {
@@ -92,12 +86,6 @@ export const refuseMisnamedSchemas = async (
   }
 };
 
-const schemaUnusableNotice = defineNotice({
-  code: 'consolidate.schema_unusable',
-  harmlessBecause: 'Events are stored whole, whether or not a schema checks them.',
-  message: ({ problem }: { problem: string }) => `--schema: ${problem}`,
-});
-
 const topicSchemaUnusedNotice = defineNotice({
   code: 'consolidate.topic_schema_unused',
   harmlessBecause:
@@ -118,23 +106,17 @@ export const unusedSchemaNotices = async (
     schemas.flatMap(({ topic }) => topic ?? []),
   );
 
-  return schemas.flatMap(({ topic, problem }): Notice[] => {
+  return schemas.flatMap(({ topic }): Notice[] => {
     if (topic === undefined) {
-      return problem ? [schemaUnusableNotice({ problem })] : [];
+      return [];
     }
 
     const name = topic + schemaSuffix;
     const isReferenced = referenced.some((address) => address.endsWith(name));
-    const text = problem ?? (isReferenced ? undefined : unused.get(topic));
+    const text = isReferenced ? undefined : unused.get(topic);
     return text ? [topicSchemaUnusedNotice({ name, text })] : [];
   });
 };
-
-const registryResponseNotice = defineNotice({
-  code: 'consolidate.registry_response',
-  harmlessBecause: 'Events are stored whole, whether or not a schema checks them.',
-  message: ({ problem }: { problem: string }) => problem,
-});
 
 const schemaFileUnreadNotice = defineNotice({
   code: 'consolidate.schema_file_unread',
@@ -164,23 +146,6 @@ const schemaWarnings = async (
     );
 
   const warnings: DefinitionWarning[] = [];
-  for (const [at, file] of files.entries()) {
-    const text = texts[at] ?? '';
-    const isOfSubject = file.endsWith(subjectSuffix + schemaSuffix);
-    const mark = isOfSubject ? /"schema"\s*:\s*"/ : /"schemaType"\s*:\s*"JSON"/;
-    const isResponse = mark.test(text) && !/"id"\s*:\s*\d/.test(text);
-    if (!isResponse) {
-      continue;
-    }
-
-    const problem = isOfSubject
-      ? await schemaProblem(file)
-      : 'it accepts every event, because it is a response of the registry; keep only the schema in its field "schema"';
-    if (problem !== undefined) {
-      warnings.push({ file, notice: registryResponseNotice({ problem }) });
-    }
-  }
-
   const unreferenced = (names ?? []).filter((name) => !isReferenced(name));
   for (const name of unreferenced.filter((each) => !each.endsWith(schemaSuffix))) {
     const meant = name.replace(/(\.schema)?\.json$/i, schemaSuffix);

@@ -9,7 +9,7 @@ import {
 } from '../../../test/services/builders/consolidate.ts';
 import { parseDomain } from '../domains/models.ts';
 import { replayQuarantine } from '../replay.ts';
-import { loadEventSchemas, openEventCheck, schemaProblem } from './event-schemas.ts';
+import { loadEventSchemas, openEventCheck } from './event-schemas.ts';
 
 let fixture: ConsolidateFixture;
 eachTestConsolidates((made) => {
@@ -154,24 +154,13 @@ it('refuses a schema whose name is a near miss of a topic', async () => {
   await expect(fixture.run({ schemas })).rejects.toThrow('did you mean pedidos.schema.json?');
 });
 
-it("a registry's response whose schema cannot be resolved gets a notice, and the other schemas apply", async () => {
-  const schemas = await schemasIn({
-    'outro-value.schema.json': {
-      subject: 'outro-value',
-      schemaType: 'JSON',
-      schema: '{"$ref":"comum.json"}',
-    },
-    'pedidos-value.schema.json': schema,
-  });
-  await fixture.put('pedidos+0+0000000000.json', '{"id":1}\n{}');
+it("reads a registry's response without an id, whatever its file is called", async () => {
+  const response = { schemaType: 'JSON', schema: '{"required":["id"]}' };
 
-  expect(await fixture.run({ schemas })).toMatchObject({
-    summary: { quarantined: 1 },
-    notices: [expect.stringMatching(/^outro-value.schema.json: it checks no event.*comum.json/)],
-  });
-  expect(await schemaProblem(join(fixture.folder, 'schemas/outro-value.schema.json'))).toContain(
-    'comum.json',
-  );
+  expect(await reasonsOf({ 'pix.schema.json': response }, [{ id: 1 }, {}])).toEqual([
+    undefined,
+    "the document must have required property 'id'",
+  ]);
 });
 
 it('`multipleOf` rejects a large value that is off by a little', async () => {
@@ -185,17 +174,12 @@ it('`multipleOf` rejects a large value that is off by a little', async () => {
   expect(reasons.map((reason) => reason === undefined)).toEqual([false, false, true]);
 });
 
-it.each([{ schema: '{"type":"record"}' }, { schemaType: 'PROTOBUF', schema: 'syntax = "proto3";' }])(
-  "a registry's response in another format than JSON Schema gets a notice: %o",
-  async (response) => {
-    const schemas = await schemasIn({
-      'pedidos-value.schema.json': { subject: 'pedidos-value', ...response },
-    });
-    await fixture.put('pedidos+0+0000000000.json', '{"id":1}');
+it.each([
+  [{ schema: '{"type":"record"}' }, 'Avro or Protobuf'],
+  [{ id: 7, schemaType: 'PROTOBUF', schema: 'syntax = "proto3";' }, 'Avro or Protobuf'],
+  [{ schemaType: 'JSON', schema: '{"$ref":"comum.json"}' }, 'comum.json'],
+])("refuses a registry's response that can check no event: %o", async (response, cause) => {
+  const loading = schemasIn({ 'pedidos-value.schema.json': { subject: 'pedidos-value', ...response } });
 
-    expect(await fixture.run({ schemas })).toMatchObject({
-      summary: { rows: 1 },
-      notices: [expect.stringMatching(/it checks no event.*schemaType/)],
-    });
-  },
-);
+  await expect(loading).rejects.toThrow(cause);
+});

@@ -8,13 +8,8 @@ import { messageOf } from '../../shared/errors.ts';
 import { compileSchema, missingReference, type SchemaWithReferences } from './compile-schema.ts';
 import type { ParseFailure, PieceWithBytes } from './documents.ts';
 
-type EventSchema = SchemaWithReferences & {
-  /** Why the file's own schema could not be used. It then accepts every event. */
-  readonly problem?: string;
-};
-
 /** Plain JSON, because it is sent to threads and to other workers. A schema without a topic applies to every document. */
-export type EventSchemas = readonly (EventSchema & { readonly topic?: string })[];
+export type EventSchemas = readonly (SchemaWithReferences & { readonly topic?: string })[];
 
 /**
  * Returns the first rule of its topic's schema that a well-formed document breaks. Calls `onWrapped` if the schema
@@ -49,12 +44,16 @@ const parseObject = (text: string): AnySchemaObject => {
   return schema;
 };
 
-const parseSchema = (text: string, file: string): AnySchemaObject => {
+const parseSchema = (text: string): AnySchemaObject => {
   const schema = parseObject(text);
 
-  // A response without an id is itself a valid schema, which accepts everything. It stays one, and gets a warning.
-  const isUnwrapped = 'id' in schema || file.endsWith(subjectSuffix + schemaSuffix);
-  return isRegistryResponse(schema) && isUnwrapped ? parseSchema(schema['schema'], file) : schema;
+  // A response of the registry is itself a valid JSON Schema, which would accept every event.
+  if (isOtherFormat(schema)) {
+    throw new Error(
+      'it holds an Avro or Protobuf schema; to load its events unchecked, write {} in the file',
+    );
+  }
+  return isRegistryResponse(schema) ? parseSchema(schema['schema']) : schema;
 };
 
 /** Adds the files of a schema's folder that its `$ref`s name. */
@@ -68,38 +67,17 @@ const withReferences = async (schema: AnySchemaObject, file: string): Promise<Sc
     }
 
     const neighbour = join(dirname(file), basename(missing));
-    references[missing] = parseSchema(await readTextFile(neighbour), neighbour);
+    references[missing] = parseSchema(await readTextFile(neighbour));
   }
 };
 
-const readSchema = async (file: string): Promise<EventSchema> => {
-  let isValidAsWritten = false;
+const readSchema = async (file: string): Promise<SchemaWithReferences> => {
   try {
-    const text = await readTextFile(file);
-    const written = parseObject(text);
-    isValidAsWritten = isRegistryResponse(written) && !('id' in written);
-
-    const read = await withReferences(parseSchema(text, file), file);
-    const problem =
-      'it checks no event, because it is a response of the registry whose schemaType is not "JSON"';
-    return isOtherFormat(written) && file.endsWith(subjectSuffix + schemaSuffix)
-      ? { ...read, problem }
-      : read;
+    return await withReferences(parseSchema(await readTextFile(file)), file);
   } catch (error) {
-    // The file itself is a valid schema, which accepts everything, so it gets a warning and stops no run.
-    if (isValidAsWritten && file.endsWith(subjectSuffix + schemaSuffix)) {
-      return {
-        schema: {},
-        problem: `it checks no event, because its schema is not valid: ${messageOf(error)}`,
-      };
-    }
     throw new ExpectedError(`${file}: expected a JSON Schema: ${messageOf(error)}`);
   }
 };
-
-/** Says why a file that is accepted checks no event. A file that is refused has no such warning. */
-export const schemaProblem = async (file: string): Promise<string | undefined> =>
-  (await readSchema(file).catch(() => undefined))?.problem;
 
 /**
  * Loads one schema for all documents, or a folder with `TOPIC.schema.json` or `TOPIC-value.schema.json` for each Kafka
