@@ -3,7 +3,7 @@
 
 import childProcess from 'node:child_process';
 import { EventEmitter, once } from 'node:events';
-import { chmod, readFile, rm } from 'node:fs/promises';
+import { chmod, mkdir, readFile, rm } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { syncBuiltinESMExports } from 'node:module';
 import type { AddressInfo } from 'node:net';
@@ -404,7 +404,7 @@ it('is incomplete if DynamoDB denies the default table, and there is no desk to 
   expect((await lastro(['runs', 'show', passed.runs[0].runId], env)).stdout).toContain(notice);
 });
 
-it('fails --check if it had to create its database, and has no definition', async () => {
+it('fails on an empty embedded installation, also in a retry, until that has a schedule', async () => {
   await chmod(lake.folder, 0o755);
   const bare = {
     PATH: process.env['PATH'],
@@ -412,8 +412,20 @@ it('fails --check if it had to create its database, and has no definition', asyn
     LASTRO_LOG_LEVEL: 'error',
   };
 
-  expect(await lastro(passArgs, bare)).toMatchObject({
+  const withoutCheck = ['worker', '--role', 'data', '--once'];
+  const refusal = {
     exitCode: 1,
     stderr: expect.stringContaining('Set DATABASE_URL, OBJECT_STORE and LASTRO_CONFIG'),
-  });
+  };
+
+  expect(await lastro(withoutCheck, bare)).toMatchObject(refusal);
+  expect(await lastro(passArgs, bare)).toMatchObject(refusal);
+
+  const inbox = join(lake.folder, 'bare-inbox');
+  await mkdir(inbox);
+  await lastro(['consolidate', 'schedule', 'add', inbox, '--table', 'a.b', '--cron', '0 5 1 1 *'], bare);
+
+  expect(await lastro(withoutCheck, bare)).toMatchObject({ exitCode: 0 });
+  // Now nothing is due.
+  expect(await lastro(withoutCheck, bare)).toMatchObject({ exitCode: 0 });
 });

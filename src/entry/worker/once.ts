@@ -1,27 +1,23 @@
 import { openPassAlerts } from '../../alerts/alerts.ts';
 import type { ActiveAlert } from '../../alerts/contract.ts';
 import { sendWaitingFeedback } from '../../consolidate/jobs.ts';
-import { maintenanceRun } from '../../lake/jobs.ts';
-import { checksRun, pipelineRun } from '../../pipelines/jobs.ts';
+import { pipelineRun } from '../../pipelines/jobs.ts';
 import { loadPipelines, outdatedNotices, skippedPipelines } from '../../pipelines/pipelines.ts';
 import { type CliContext, withOpened } from '../../platform/cli/context.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { concludeRun, type RunFlags } from '../../platform/jobs/conclude-run.ts';
 import { runPass } from '../../platform/jobs/pass.ts';
-import { hasPart } from '../../platform/jobs/roles.ts';
 import { runLeaseFor } from '../../platform/jobs/run-lease.ts';
 import { whenFree } from '../../platform/jobs/when-free.ts';
 import { prepareWork } from '../../platform/jobs/work.ts';
 import { addressOf } from '../../platform/postgres/pool.ts';
-import { hasEmbeddedDatabase } from '../../recovery/recovery.ts';
 import { noticeTexts } from '../../shared/notice.ts';
-import { tableRetentionRun } from '../../tables/jobs.ts';
-import { transformRun } from '../../transforms/jobs.ts';
-import { behindCauses, knownFiles, recordedRemovals, tablesBehind } from '../../transforms/transforms.ts';
+import { behindCauses, recordedRemovals, tablesBehind } from '../../transforms/transforms.ts';
 import { allWork, type WorkDeps } from '../queues.ts';
 import { openJobDeps, prepareWorker } from './data-jobs.ts';
 import { requireDataSecrets } from './data-secrets.ts';
 import { type DataParts, openDataParts } from './data-services.ts';
+import { refuseEmptyInstallation } from './empty-installation.ts';
 import { embeddedDatabaseNotice, streamsNotReadNotice, timeLimitReachedNotice } from './notices.ts';
 import { passNotices } from './pass-notices.ts';
 import { openPassOrder } from './pass-order.ts';
@@ -98,32 +94,11 @@ const doDueWork = async (
   };
 };
 
-/** The kinds that run in any first pass, since they have built-in schedules or definitions. */
-const builtInKinds = [tableRetentionRun, maintenanceRun, pipelineRun, checksRun].map(({ name }) => name);
-
-/**
- * In a new database, every schedule and definition is due.
- * @throws ExpectedError if there was none, which means that the scheduler did not pass the settings on
- */
-const requireDefinitions = async ({ db, config }: DataParts, { runs, stopped }: Passed): Promise<void> => {
-  const hasOwnRun = runs.some(({ kind }) => !builtInKinds.includes(kind) && kind !== transformRun.name);
-  const hasFetched =
-    runs.some(({ kind }) => kind === pipelineRun.name) && config.LASTRO_PIPELINES === undefined;
-  const hasFiles = (await hasPart(db, 'pipeline-folder')) || (await knownFiles(db)).length > 0;
-  if (stopped || hasOwnRun || hasFetched || hasFiles) return;
-
-  throw new ExpectedError(
-    `--check: this pass created an empty database in ${config.LASTRO_HOME}, and has no definition or schedule. Set DATABASE_URL, OBJECT_STORE and LASTRO_CONFIG, or LASTRO_HOME; see docs/operations/own-scheduler.md`,
-    1,
-  );
-};
-
 /** `lastro worker --role data --once`. Passes on one database take turns. */
 export const onceCommand = (context: CliContext, flags: OnceFlags, limit: TimeLimit): Promise<void> =>
   concludeRun(context, { flags, blank: { fields: blankPass } }, async () => {
     const config = context.config();
     await requireDataSecrets(config);
-    const createsDatabase = !config.DATABASE_URL && !hasEmbeddedDatabase(config.LASTRO_HOME);
     const databaseUrl = addressOf(await context.postgres());
 
     // The text already says what the pass did, so its JSON logs need --json or a stated level.
@@ -135,7 +110,7 @@ export const onceCommand = (context: CliContext, flags: OnceFlags, limit: TimeLi
       async (parts) => {
         const lease = runLeaseFor({ pool: parts.db, signal: context.signal }, 'worker', 'once');
         const passed = await whenFree(lease, ({ signal }) => doDueWork(parts, signal, limit), limit.timeUp);
-        if (flags.check && createsDatabase) await requireDefinitions(parts, passed);
+        await refuseEmptyInstallation(parts, passed);
 
         return describePass(passed);
       },

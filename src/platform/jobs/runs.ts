@@ -82,6 +82,12 @@ export const listRuns = async (
   return rows;
 };
 
+/** Whether a run has ever started whose kind is none of these. */
+export const hasRunOfOtherKind = async (db: Db, kinds: readonly string[]): Promise<boolean> => {
+  const { rowCount } = await db.query('SELECT FROM runs WHERE kind <> ALL ($1) LIMIT 1', [kinds]);
+  return rowCount === 1;
+};
+
 /** Whether a run of this kind on this subject has ever succeeded. */
 const hasSucceeded = async (db: Db, kind: string, subject: string): Promise<boolean> => {
   const { rowCount } = await db.query(
