@@ -96,6 +96,15 @@ describe('appending loads', () => {
     expect(await load(wider, '--personal', 'email2')).toContain('declared email2 personal');
   });
 
+  it('says only once that it has masked a new column of CPFs', async () => {
+    await t.load(await t.file('spouse1.csv', 'id,cpf\n1,529.982.247-25\n'), 'a.spouse', '--readers', 'lake');
+    const wider = await t.file('spouse2.csv', 'id,cpf,cpf_conjuge\n2,529.982.247-25,111.444.777-35\n');
+
+    const { stdout, stderr } = await t.lastro(['load', wider, '--table', 'a.spouse']);
+    const messages = `${stdout}${stderr}`.split('\n').filter((line) => /mask|personal/.test(line));
+    expect(messages).toEqual([expect.stringContaining('masked the personal data in cpf_conjuge')]);
+  });
+
   it('declares the columns of every --personal', async () => {
     const file = await t.file('contacts.csv', 'id,nome,email\n1,Ana Lima,a@example.com\n');
     const load = ['load', file, '--table', 'a.contacts'];

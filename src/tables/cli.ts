@@ -16,7 +16,10 @@ export const registerTableRemovals: RegisterCommands = (program, context) => {
   effect(table.command('delete'), 'writes')
     .description('delete the rows of a loaded or consolidated table that meet a condition')
     .argument(...tableArgument)
-    .requiredOption('--where <sql>', "a condition on the table's columns; times without an offset are in UTC")
+    .requiredOption(
+      '--where <sql>',
+      "a condition on the table's columns; times without an offset are in LASTRO_ZONE",
+    )
     .option('--dry-run', 'count the rows and show a few, without changing anything')
     .option('--force', 'allow a condition that matches every row')
     .option(...jsonOption)
