@@ -1,8 +1,9 @@
-import { openDecoder } from '../../platform/io/encoding.ts';
+import { type Decoder, openDecoder } from '../../platform/io/encoding.ts';
 import { FileError } from '../../platform/io/file-error.ts';
-import { blocksOf, chunkBytes, headOf, type Source, sizeOf, tailOf } from '../../platform/io/source.ts';
+import { blocksOf, headOf, type Source, sizeOf, tailOf } from '../../platform/io/source.ts';
 import { detectDialect, hasOnlyDecimalCommas, separatorLine } from '../tables/csv-dialect.ts';
 import { openCsvSplitter } from '../tables/csv-records.ts';
+import { type ChunkReader, openCsvScanner } from '../tables/csv-scanner.ts';
 import { layoutAdvice } from '../tables/fixed-layout.ts';
 import { openMatchingAhead } from '../tables/matching-ahead.ts';
 import type { RecordOptions, Records } from '../tables/records.ts';
@@ -82,20 +83,18 @@ const openCsv = async (source: Source, options: RecordOptions): Promise<Records>
   const skipsFirst = separatorLine.test(sample);
   let decoder = openDecoder(source.name, options);
 
-  /** `split` gets a whole chunk's position in the file. */
   async function* read<Item extends { readonly line: number }>(
-    split: (text: string, isLast: boolean, offset?: number) => Item[] | Promise<Item[]>,
+    splitterOf: (decoder: Decoder) => ChunkReader<Item>,
   ): AsyncGenerator<Item[]> {
     const own = openDecoder(source.name, options);
+    const { write, end } = splitterOf(own);
     const kept = (items: Item[]): Item[] => (skipsFirst && items[0]?.line === 1 ? items.slice(1) : items);
-    let offset = 0;
     for await (const chunk of blocksOf(source)) {
       decoder = own;
-      yield kept(await split(own.write(chunk), false, chunk.length === chunkBytes ? offset : undefined));
-      offset += chunk.length;
+      yield kept(await write(chunk));
     }
     decoder = own;
-    yield kept(await split(own.end(), true));
+    yield kept(end());
   }
 
   async function* scanned(
@@ -105,23 +104,13 @@ const openCsv = async (source: Source, options: RecordOptions): Promise<Records>
     const size = 'path' in source ? await sizeOf(source.path) : 0;
     const isLarge = 'path' in source && size >= (options.threadBytes ?? defaultThreadBytes);
     await using ahead = isLarge ? await openMatchingAhead(source.path, size) : undefined;
-    const { scan } = openCsvSplitter(source.name, dialect);
-    let compiled: { source: string; line: RegExp } | undefined;
 
-    yield* read(async (text, isLast, offset) => {
-      const wanted = pattern();
-      if (wanted === undefined) return scan(text, isLast);
-      if (wanted !== compiled?.source) compiled = { source: wanted, line: new RegExp(wanted, 'y') };
-
-      const { line } = compiled;
-      const reading = { pattern: wanted, encoding: decoder.encoding };
-      const matched = offset === undefined ? undefined : await ahead?.at(offset, reading);
-      return scan(text, isLast, { pattern: line, fromLine, matched });
-    });
+    const splitter = openCsvSplitter(source.name, dialect);
+    yield* read((own) => openCsvScanner(splitter, own, { pattern, fromLine, ahead }));
   }
 
   const { write, end } = openCsvSplitter(source.name, dialect);
-  const batches = read((text, isLast) => (isLast ? end(text) : write(text)));
+  const batches = read((own) => ({ write: (chunk) => write(own.write(chunk)), end: () => end(own.end()) }));
   return {
     facts: () => ({ format: 'csv', encoding: decoder.encoding, separator: dialect.separator, ...remarks }),
     batches,

@@ -44,7 +44,7 @@ type Syntax = {
   readonly hasDecimalCommas?: boolean;
 };
 
-/** The characters that gather before each write, since a write costs more than converting a small file. */
+/** The bytes that gather before each write, since a write costs more than converting a small file. */
 const flushLength = 64 * 1024;
 
 const ownSyntax: Syntax = { separator: ',', lineEnding: '\n' };
@@ -60,30 +60,27 @@ const openStagingFile = async (
 ) => {
   const path = join(folder, `${randomUUID()}.csv`);
   const file = await open(path, 'wx', 0o600);
-  let pending: string[] = [];
-  let pendingLength = 0;
   // The buffer is reused for each batch, because a new one each time makes garbage collection expensive (see
   // `blocksOf`).
   let buffer = Buffer.alloc(0);
+  let filled = 0;
   let longest = 0;
   let isKept = false;
-  const add = (text: string): void => {
-    longest = Math.max(longest, text.length);
-    pending.push(text);
-    pendingLength += text.length;
+  const add = (content: string | Buffer): void => {
+    longest = Math.max(longest, content.length);
+
+    const room = filled + 3 * content.length;
+    if (room > buffer.length) buffer = Buffer.concat([buffer.subarray(0, filled)], 2 * room);
+    filled += typeof content === 'string' ? buffer.write(content, filled) : content.copy(buffer, filled);
   };
   return {
     addLines: add,
     addRow: (values: readonly (string | null)[]): void => add(values.map(field).join(separator) + lineEnding),
-    flush: async (minLength = 0): Promise<void> => {
-      if (pendingLength < minLength) return;
+    flush: async (minLength = 1): Promise<void> => {
+      if (filled < minLength) return;
 
-      const room = 3 * pendingLength;
-      if (room > buffer.length) buffer = Buffer.allocUnsafe(2 * room);
-      const length = pending.reduce((at, text) => at + buffer.write(text, at), 0);
-      pending = [];
-      pendingLength = 0;
-      if (length > 0) await file.writeFile(buffer.subarray(0, length));
+      await file.writeFile(buffer.subarray(0, filled));
+      filled = 0;
     },
     isEmpty: (): boolean => longest === 0,
     relation: (): string => {
@@ -109,7 +106,8 @@ const rejectColumns = [
   ['cells', 'VARCHAR'],
 ] as const;
 
-const numbered = ({ line, count, text }: PlainLines, separator: string): string => {
+const numbered = ({ line, count, content }: PlainLines, separator: string): string => {
+  const text = content.toString();
   let result = '';
   for (let at = 0, from = 0; at < count; at++) {
     const to = text.indexOf('\n', from) + 1;
@@ -166,7 +164,7 @@ export const openStage = async (
   return {
     write: async (batch) => {
       for (const item of batch)
-        if (isPlainLines(item)) good.addLines(withLines ? numbered(item, syntax.separator) : item.text);
+        if (isPlainLines(item)) good.addLines(withLines ? numbered(item, syntax.separator) : item.content);
         else addRow(item);
       await good.flush(flushLength);
       await bad.flush(flushLength);

@@ -161,34 +161,15 @@ const openQuoteJudge = (dialect: CsvDialect) => {
  * Selects the lines, from `fromLine` on, that need not be split into cells. `pattern` is a sticky regex that
  * matches one whole line with its line ending.
  */
-type PlainPattern = {
-  readonly pattern: RegExp;
-  readonly fromLine: number;
-  readonly matched?: MatchedLines | undefined;
-};
-
-/** The runs of plain lines that another thread has matched in a chunk, by their offset from its first line feed. */
-export type MatchedLines = ReadonlyMap<number, { readonly count: number; readonly length: number }>;
+type PlainPattern = { readonly pattern: RegExp; readonly fromLine: number };
 
 /** Consecutive plain lines, and the offset after them. */
 type Run = { readonly count: number; readonly text: string; readonly end: number };
 
-export const plainRun = (
-  text: string,
-  start: number,
-  pattern: RegExp,
-  matched?: { readonly runs: MatchedLines; readonly origin: number },
-): Run | undefined => {
+export const plainRun = (text: string, start: number, pattern: RegExp): Run | undefined => {
   let [end, count] = [start, 0];
+  for (pattern.lastIndex = start; pattern.test(text); count++) end = pattern.lastIndex;
 
-  for (; ; count++) {
-    const known = matched?.runs.get(end - matched.origin);
-    if (known) [end, count] = [end + known.length, count + known.count];
-
-    pattern.lastIndex = end;
-    if (!pattern.test(text)) break;
-    end = pattern.lastIndex;
-  }
   return count === 0 ? undefined : { count, text: text.slice(start, end), end };
 };
 
@@ -250,9 +231,8 @@ export const openCsvSplitter = (name: string, dialect: CsvDialect) => {
           { name, line },
           `the row is longer than the limit of ${tableLimits.rowLength} characters`,
         );
-      // Wait for the next chunk if the record is incomplete or ends at the last character, which may be the
-      // CR of a CRLF.
-      if (!parsed || (!isLast && parsed.end >= text.length - 1)) break;
+      // Wait for the next chunk if the record is incomplete or ends at a last CR, which may be that of a CRLF.
+      if (!parsed || (!isLast && parsed.end >= text.length - 1 && text[parsed.end] !== '\n')) break;
       const { cells, end, problem }: Parsed = hasQuotes ? resolveQuotes(text, at, parsed) : parsed;
       isClean ??= cleanText(text) === text;
       const clean = isClean
@@ -274,16 +254,15 @@ export const openCsvSplitter = (name: string, dialect: CsvDialect) => {
   const scan = (chunk: string, isLast: boolean, plain?: PlainPattern): (Row | PlainLines)[] => {
     const items: (Row | PlainLines)[] = [];
     const paddedRun = paddedRuns(separator);
-    const matched = plain?.matched && { runs: plain.matched, origin: rest.length + chunk.indexOf('\n') };
     const skip = (text: string, start: number): number => {
       // Text this long may contain an oversized row, so leave it to the full parser, which checks the limit.
       if (!plain || line < plain.fromLine || text.length - start > tableLimits.rowLength) return start;
 
       for (let at = start; ; ) {
-        const run = plainRun(text, at, plain.pattern, matched) ?? paddedRun(text, at, plain.pattern);
+        const run = plainRun(text, at, plain.pattern) ?? paddedRun(text, at, plain.pattern);
         if (!run) return at;
 
-        items.push({ line, count: run.count, text: run.text });
+        items.push({ line, count: run.count, content: run.text });
         line += run.count;
         at = run.end;
       }
@@ -301,14 +280,25 @@ export const openCsvSplitter = (name: string, dialect: CsvDialect) => {
      * without splitting them into cells.
      */
     scan,
+    /** The line on which the next record starts, or undefined while a record is incomplete. */
+    nextLine: (): number | undefined => (rest === '' ? line : undefined),
+    /** Passes over whole lines that the caller has taken at `nextLine`. */
+    skipLines: (count: number): void => {
+      line += count;
+    },
   };
 };
 
 /** Splits the first `wanted` lines of a block of unsplit CSV lines into cells. */
-export const firstRows = ({ line, count, text }: PlainLines, wanted: number, dialect: CsvDialect): Row[] => {
+export const firstRows = (
+  { line, count, content }: PlainLines,
+  wanted: number,
+  dialect: CsvDialect,
+): Row[] => {
   let end = 0;
-  for (let at = 0; at < Math.min(count, wanted); at++) end = text.indexOf('\n', end) + 1;
+  for (let at = 0; at < Math.min(count, wanted); at++) end = content.indexOf('\n', end) + 1;
+
   return openCsvSplitter('', dialect)
-    .end(text.slice(0, end))
+    .end(typeof content === 'string' ? content.slice(0, end) : content.toString('utf8', 0, end))
     .map((row) => ({ ...row, line: line + row.line - 1 }));
 };

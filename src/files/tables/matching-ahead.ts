@@ -1,18 +1,17 @@
 /**
- * Matching plain lines is most of a large CSV file's scan, so other threads match the next chunks meanwhile. Their result
- * only saves the reader that work: it still decodes every chunk, and matches whatever they did not.
+ * Matching plain lines is most of a large CSV file's scan, so other threads match the next chunks meanwhile. The reader
+ * passes their runs on as bytes, and decodes and matches only the rest.
  */
 import { availableParallelism } from 'node:os';
 import { chunkBytes } from '../../platform/io/source.ts';
-import type { MatchedLines } from './csv-records.ts';
-import type { Stripe } from './match-lines.ts';
+import type { MatchedRun, Stripe } from './match-lines.ts';
 
 type Reading = Pick<Stripe, 'encoding' | 'pattern'>;
-type Results = (MatchedLines | undefined)[];
+type Results = MatchedRun[][];
 
 export type MatchingAhead = AsyncDisposable & {
-  /** Returns the matched lines of the chunk that begins at `offset`. */
-  readonly at: (offset: number, reading: Reading) => Promise<MatchedLines | undefined>;
+  /** Returns the runs of plain lines in the chunk that begins at `offset`. */
+  readonly at: (offset: number, reading: Reading) => Promise<MatchedRun[] | undefined>;
 };
 
 const chunksPerStripe = 8;

@@ -34,7 +34,12 @@ export type Row = {
 };
 
 /** Consecutive lines of a CSV file that were not split into cells. Each is one data row, and has its line ending. */
-export type PlainLines = { readonly line: number; readonly count: number; readonly text: string };
+export type PlainLines = {
+  readonly line: number;
+  readonly count: number;
+  /** The text, or its UTF-8 bytes, which the file's next batch overwrites. `toString` returns the text of either. */
+  readonly content: string | Buffer;
+};
 
 export const isPlainLines = (item: Row | PlainLines): item is PlainLines => 'count' in item;
 

@@ -97,9 +97,10 @@ export const openSums = (width: number) => {
     /**
      * Adds the given `columns` of unsplit CSV lines to the sums. In such lines, no quoted field has a line break.
      */
-    addLines: ({ count, text }: PlainLines, { separator, columns }: LineSums): void => {
+    addLines: ({ count, content }: PlainLines, { separator, columns }: LineSums): void => {
       rows += count;
       if (columns.length === 0) return;
+      const text = content.toString();
       const boundary = separator.charCodeAt(0);
       const steps = columns.map((column, at) => ({
         column,

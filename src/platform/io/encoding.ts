@@ -26,6 +26,8 @@ export type Decoder = {
    * @throws FileError naming the line that cannot be decoded
    */
   readonly write: (chunk: Uint8Array) => string;
+  /** Passes over whole lines that the caller knows to be valid UTF-8, while `encoding` is `utf-8`. */
+  readonly skipUtf8: (bytes: Uint8Array, lines: number) => void;
   readonly end: () => string;
 };
 
@@ -208,6 +210,10 @@ export const openDecoder = (name: string, options?: EncodingOptions): Decoder =>
       return encoding ?? 'utf-8';
     },
     write: (chunk) => take(chunk, false),
+    skipUtf8: (bytes, lines) => {
+      if (encoding === undefined && !isAscii(bytes)) encoding = 'utf-8';
+      line += lines;
+    },
     end: () => take(new Uint8Array(), true) + (library?.end() ?? ''),
   };
 };
