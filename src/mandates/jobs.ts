@@ -44,18 +44,18 @@ const analysisMs = 35_000;
 
 export type RetentionDeps = { db: Pool; store: Store; clock: () => Date; retentionDays: number };
 
-const expiredVersionsSql = `
+const expiredVersionsSql = (): string => `
   FROM versoes_mandato n JOIN versoes_mandato v ON (v.tipo, v.chave, v.versao) = (n.tipo, n.chave, n.versao - 1)
-  WHERE n.versao > 1 AND n.vigente_desde < $1 AND NOT ${isVersionHeldSql}`;
+  WHERE n.versao > 1 AND n.vigente_desde < $1 AND NOT ${isVersionHeldSql()}`;
 
-const supersededSql = `
+const supersededSql = (): string => `
   DELETE FROM versoes_mandato WHERE ctid = ANY (ARRAY(
-    SELECT v.ctid ${expiredVersionsSql} AND v.chave <> ALL ($2) LIMIT ${batch}))`;
+    SELECT v.ctid ${expiredVersionsSql()} AND v.chave <> ALL ($2) LIMIT ${batch}))`;
 
 /** Returns the companies whose expired versions must stay, because a doubt rests on them. */
 const companiesInDoubt = async (db: Pool, before: Date, now: Date): Promise<string[]> => {
   const { rows } = await db.query<{ cnpj: string }>(
-    `SELECT DISTINCT v.chave AS cnpj ${expiredVersionsSql} AND v.tipo = 'companies'`,
+    `SELECT DISTINCT v.chave AS cnpj ${expiredVersionsSql()} AND v.tipo = 'companies'`,
     [before],
   );
 
@@ -68,18 +68,18 @@ const companiesInDoubt = async (db: Pool, before: Date, now: Date): Promise<stri
   return inDoubt;
 };
 
-const decidedSql = `
+const decidedSql = (): string => `
   DELETE FROM alteracoes_mandato WHERE alteracao_id = ANY (ARRAY(
     SELECT alteracao_id FROM alteracoes_mandato a WHERE decidida_em < $1
-      AND NOT EXISTS (SELECT FROM versoes_mandato v WHERE v.alteracao_id = a.alteracao_id AND ${isVersionHeldSql})
+      AND NOT EXISTS (SELECT FROM versoes_mandato v WHERE v.alteracao_id = a.alteracao_id AND ${isVersionHeldSql()})
       AND NOT EXISTS (SELECT FROM unnest(a.chaves) record WHERE ${isPartyHeldSql("split_part(record, ' ', 2)")})
     LIMIT ${batch}))`;
 
-const closedSql = `
+const closedSql = (): string => `
   WITH encerradas AS (
     DELETE FROM mandatos m USING versoes_mandato v
     WHERE (v.tipo, v.chave, v.versao) = (m.tipo, m.chave, m.versao) AND m.tipo = 'companies' AND m.alterado_em < $1
-      AND v.conteudo::json->>'active' = 'false' AND NOT ${isVersionHeldSql} RETURNING m.tipo, m.chave
+      AND v.conteudo::json->>'active' = 'false' AND NOT ${isVersionHeldSql()} RETURNING m.tipo, m.chave
   ), pessoas AS (DELETE FROM pessoas_mandato WHERE (tipo, chave) IN (SELECT * FROM encerradas))
   DELETE FROM versoes_mandato WHERE (tipo, chave) IN (SELECT * FROM encerradas)`;
 
@@ -111,11 +111,16 @@ export const removeExpiredMandates = async ({
   if ((await readHolds(db)).some(({ isBroad }) => isBroad)) return { versions: 0, objects: 0 };
 
   const before = new Date(clock().getTime() - retentionDays * 86_400_000);
-  let versions = await removeBatches(db, supersededSql, before, await companiesInDoubt(db, before, clock()));
-  await removeBatches(db, decidedSql, before);
+  let versions = await removeBatches(
+    db,
+    supersededSql(),
+    before,
+    await companiesInDoubt(db, before, clock()),
+  );
+  await removeBatches(db, decidedSql(), before);
   await transaction(db, async (tx) => {
     await lockMandates(tx);
-    versions += (await tx.query(closedSql, [before])).rowCount ?? 0;
+    versions += (await tx.query(closedSql(), [before])).rowCount ?? 0;
     await tx.query(unusedSql, [before]);
   });
   return { versions, objects: await removeObjects(db, store, clock()) };

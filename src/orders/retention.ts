@@ -7,7 +7,7 @@ import { holdsOnOrderSql } from '../platform/privacy/holds.ts';
 import { ordersWithRuleSql, ownDaysSql, retainedUntilSql } from '../platform/privacy/retention.ts';
 import { newId } from '../shared/ids.ts';
 
-const isUnheldSql = `NOT EXISTS (${holdsOnOrderSql('e')})`;
+const isUnheldSql = (): string => `NOT EXISTS (${holdsOnOrderSql('e')})`;
 
 /** The evidence of an order is never deleted in its first year, nor that of a cancelled one with the draft. */
 const hasOldEvidenceSql = `e.decidido_em < $1::timestamptz - greatest(interval '365 days',
@@ -25,7 +25,7 @@ const hasEvidenceSql = `(EXISTS (SELECT FROM evidencias WHERE envelope_id = e.en
 
 /** SQL that selects which of the orders `$2` are due at `$1` and under no hold. Each deletion checks this itself. */
 export const expiredAmongSql = (target: RetentionTarget): string =>
-  `SELECT e.envelope_id FROM ${ordersWithRuleSql} WHERE e.envelope_id = ANY ($2) AND ${isDueSql(target)} AND ${isUnheldSql}`;
+  `SELECT e.envelope_id FROM ${ordersWithRuleSql} WHERE e.envelope_id = ANY ($2) AND ${isDueSql(target)} AND ${isUnheldSql()}`;
 
 const keysPerRead = 100_000;
 

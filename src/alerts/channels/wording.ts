@@ -49,7 +49,7 @@ export const paragraphs = ({ begun, ended }: Notice): string[] => {
       [
         `${severityWords[alert.severity]}: ${summaryOf(alert)}`,
         ...(alert.annotations['description'] ? [alert.annotations['description']] : []),
-        `Desde ${timeInBrazil.format(alert.since)}. O que fazer: ${alert.annotations['runbook'] ?? 'docs/operations/monitoring.md'}`,
+        `Desde ${timeInBrazil(alert.since)}. O que fazer: ${alert.annotations['runbook'] ?? 'docs/operations/monitoring.md'}`,
       ].join('\n'),
     ),
     ...ended.map((alert) => `Resolvido: ${summaryOf(alert)}`),

@@ -33,6 +33,6 @@ export const overviewOf = (order: Item, row: OrderRow): Record<string, string | 
     Situação: row.status_ordem,
     Assinaturas: signaturesText(order) ?? null,
     Área: row.area_id,
-    'Criada em': timeInBrazil.format(row.data_criacao),
+    'Criada em': timeInBrazil(row.data_criacao),
   };
 };

@@ -11,7 +11,7 @@ export type Delivery = Result<'GET /v1/deliveries'>['items'][number];
 type Invitation = Result<'GET /v1/orders/{orderKey}/invitations'>['items'][number];
 
 const amountText = (cents: number | null): string => (cents === null ? '' : plainMoney(cents));
-const timeText = (instant: string): string => timeInBrazil.format(new Date(instant));
+const timeText = (instant: string): string => timeInBrazil(new Date(instant));
 
 /** The API lists this many sets of missing signers. */
 const maxSets = 5;

@@ -117,7 +117,7 @@ const rememberVersions = (
 /** Returns the ids of the legal holds that keep any of these versions of one record. */
 const holdsOnVersions = async (tx: Tx, versions: readonly Version[]): Promise<string[]> => {
   const { rows } = await tx.query<{ id: string }>(
-    `SELECT DISTINCT hold_id AS id FROM versoes_mandato v, LATERAL (${holdsOnVersionSql}) holds
+    `SELECT DISTINCT hold_id AS id FROM versoes_mandato v, LATERAL (${holdsOnVersionSql()}) holds
      WHERE (v.tipo, v.chave) = ($1, $2) AND v.versao = ANY ($3) ORDER BY 1`,
     [versions[0]?.tipo, versions[0]?.chave, versions.map(({ versao }) => versao)],
   );

@@ -25,15 +25,14 @@ const holdsSql = (condition: string): string => `
     AND e.data_criacao < ${supersededAtSql} AND ${condition}`;
 
 /** Selects the holds that keep `v` from an erasure: on its company, or on an order during which it was in force. */
-export const holdsOnVersionSql = holdsSql(
-  '(e.is_open OR e.is_undecided OR v.vigente_desde <= e.data_atualizacao)',
-);
+export const holdsOnVersionSql = (): string =>
+  holdsSql('(e.is_open OR e.is_undecided OR v.vigente_desde <= e.data_atualizacao)');
 
 /**
  * A condition: a hold keeps `v` from retention. It also keeps the versions after a held one, since a gap would make the
  * held one seem to have lasted longer. Reference data, which names nobody, stays during any hold.
  */
-export const isVersionHeldSql = `CASE
+export const isVersionHeldSql = (): string => `CASE
   WHEN NOT EXISTS (SELECT FROM active_holds) THEN false
   WHEN v.tipo NOT IN ('companies', 'people') THEN true
   ELSE EXISTS (${holdsSql('true')}) OR EXISTS (

@@ -21,7 +21,7 @@ import type { CompanyView, EntryState } from '../view/schema.ts';
 
 type Row = CompanyView['mergedSigning'][number];
 
-export const instantWords = (at: Date | string): string => timeInBrazil.format(new Date(at));
+export const instantWords = (at: Date | string): string => timeInBrazil(new Date(at));
 
 const stateWords = {
   not_started: 'ainda não começou',

@@ -14,7 +14,7 @@ const refusalWords = ({ requests, refused, unknown, lastRefusedAt, ruleFields }:
   const recent = quantity(requests, 'pedido recente', 'pedidos recentes');
   const sentences: string[] = [];
   if (lastRefusedAt !== null) {
-    const last = timeInBrazil.format(new Date(lastRefusedAt));
+    const last = timeInBrazil(new Date(lastRefusedAt));
     const how = ruleFields.length > 0 ? 'ou os encaminharia a uma pessoa' : 'com o erro 422';
     sentences.push(
       `Ela rejeitaria ${formatInteger(refused)} de ${recent} (${percent(refused / requests)}), ${how}; o último é de ${last}.`,

@@ -50,7 +50,7 @@ export const versionHistory = async (db: Db, version: Version): Promise<Html> =>
   ].sort((one, next) => one.at.getTime() - next.at.getTime());
   return table(
     ['Quando (Brasília)', 'Evento', 'Quem', 'Motivo'],
-    events.map(({ at, what, by, reason }) => [timeInBrazil.format(at), what, by, reasonWords(reason)]),
+    events.map(({ at, what, by, reason }) => [timeInBrazil(at), what, by, reasonWords(reason)]),
     4,
   );
 };

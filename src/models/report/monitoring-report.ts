@@ -40,7 +40,7 @@ const findings = ({ report, measuredAt, retrain }: MonitoringResult): Html => {
   const maturity =
     knownUntil && knownUntil !== report.asOf && ` A inadimplência é conhecida até ${dayWords(knownUntil)}.`;
 
-  return html`<p>Dados conhecidos até ${dayWords(report.asOf)}, medidos em ${timeInBrazil.format(measuredAt)} (Brasília).${maturity}</p>${
+  return html`<p>Dados conhecidos até ${dayWords(report.asOf)}, medidos em ${timeInBrazil(measuredAt)} (Brasília).${maturity}</p>${
     rows.length > 0
       ? table(['Gravidade', 'Mês', 'Achado'], rows, 3)
       : html`<p><b>${withoutFindings(report)}</b></p>`

@@ -34,7 +34,7 @@ export const reportPage = (
 ): string =>
   html`<!doctype html><html lang="pt-BR"><head><meta charset="utf-8"><meta name="viewport" content="width=device-width">
 <title>${title}</title><style>${new Html(style)}</style></head><body><main><h1>${title}</h1>
-<p class="soft">${about}. Área ${areaId}. Emitido em ${timeInBrazil.format(now)} (Brasília).<br><code>SHA-256 ${versionId}</code></p>
+<p class="soft">${about}. Área ${areaId}. Emitido em ${timeInBrazil(now)} (Brasília).<br><code>SHA-256 ${versionId}</code></p>
 ${sections.map(([name, content], at) => html`<section><h2>${at + 1}. ${name}</h2>${content}</section>\n`)}
 <p class="soft">O modelo estima apenas a probabilidade de inadimplência (PD). LGD, EAD e estágios de provisão estão fora do escopo.</p></main></body></html>\n`
     .text;

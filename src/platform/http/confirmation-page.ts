@@ -9,7 +9,7 @@ const style =
 const policy = `default-src 'none'; style-src 'sha256-${hash('sha256', style, 'base64')}'`;
 
 export const inBrasilia = (instant: string): string =>
-  `${timeInBrazil.format(new Date(instant))} (horário de Brasília)`;
+  `${timeInBrazil(new Date(instant))} (horário de Brasília)`;
 
 /**
  * Sends an HTML page that confirms a document's authenticity. `facts` and `headline` are not escaped, so they

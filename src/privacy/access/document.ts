@@ -328,7 +328,7 @@ export const answerDocument = (report: SubjectReport, cpf: string, config: Confi
     facts: [
       ['Titular', `CPF ${documentWords(cpf)}`],
       ['Controlador', config.BANK_NAME],
-      ['Emitida em', `${timeInBrazil.format(new Date(report.generatedAt))} (horário de Brasília)`],
+      ['Emitida em', `${timeInBrazil(new Date(report.generatedAt))} (horário de Brasília)`],
       ['Fundamento', 'Lei 13.709/2018 (LGPD), art. 18, I, II e VII, e art. 19'],
     ],
     notes: [

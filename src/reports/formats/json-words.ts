@@ -28,7 +28,7 @@ const labelOf = (name: string): string =>
 /** A time without a zone is printed as the source system wrote it, in the same layout as the others. */
 const timeText = (text: string): string | undefined => {
   if (instant.test(text) && !Number.isNaN(Date.parse(text))) {
-    return timeInBrazil.format(new Date(text));
+    return timeInBrazil(new Date(text));
   }
 
   const [, day, time] = localTime.exec(text) ?? [];

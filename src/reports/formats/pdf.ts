@@ -127,8 +127,8 @@ const pdfHead = (
   ],
   totals,
   notes: [
-    `Abrange as ordens criadas até ${timeInBrazil.format(new Date(coverage.until))}, de: ${coverage.sources.map((source) => sourceNames[source]).join(', ')}`,
-    `Pedido em ${timeInBrazil.format(asOf)}. Todos os horários são de Brasília (America/Sao_Paulo)`,
+    `Abrange as ordens criadas até ${timeInBrazil(new Date(coverage.until))}, de: ${coverage.sources.map((source) => sourceNames[source]).join(', ')}`,
+    `Pedido em ${timeInBrazil(asOf)}. Todos os horários são de Brasília (America/Sao_Paulo)`,
     ...(document ? [`Documento ${document.number}. Confira em ${document.url}`] : []),
   ],
 });

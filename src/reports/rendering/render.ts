@@ -168,10 +168,8 @@ const write = async (
 /** States the period in whole days where it can. Its end is exclusive, so one at midnight shows the day before. */
 const periodLine = ({ from, to }: ProduceInput['request'], until: string): string => {
   const inWords = (instant: string, shiftMs: number): string => {
-    const moment = timeInBrazil.format(new Date(instant));
-    return moment.endsWith('00:00')
-      ? timeInBrazil.format(Date.parse(instant) + shiftMs).slice(0, 10)
-      : moment;
+    const moment = timeInBrazil(new Date(instant));
+    return moment.endsWith('00:00') ? timeInBrazil(new Date(Date.parse(instant) + shiftMs)).slice(0, 10) : moment;
   };
 
   const end = to === undefined ? inWords(until, 0) : inWords(to, -1);

@@ -153,7 +153,7 @@ export const notifyEnd = async (
 const mailOf = (report: Report, link: string): { id: string; subject: string; text: string } => {
   const done = report.status === 'completed';
   const id = `${report.id}.${report.execution}`;
-  const until = report.expiresAt ? ` até ${timeInBrazil.format(report.expiresAt)} (horário de Brasília)` : '';
+  const until = report.expiresAt ? ` até ${timeInBrazil(report.expiresAt)} (horário de Brasília)` : '';
   const body = done
     ? `O relatório ${report.id} está pronto. O arquivo pode ser baixado${until}, por quem tem acesso a ele:\n\n${link}`
     : `O relatório ${report.id} não pôde ser gerado. O motivo está em:\n\n${link}`;
