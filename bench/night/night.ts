@@ -12,7 +12,6 @@ import { deliverEvents, editFile, type Installation, install, publishResponses }
 
 // Measures nights of the medallion project, with maintenance, after histories of several lengths, and its SQL files beside dbt.
 // The last `--warm-up` days of each history are real nights. The earlier ones are seeded (see history.ts), unless `--real` is set.
-// A history of more than a year gets only three nights.
 // npm run bench -- night [--days 20,200,1000] [--rows 25000] [--nights 10] [--warm-up 6] [--dbt 200] [--real]
 
 const { values } = parseArgs({
@@ -114,7 +113,7 @@ const measureHistory = async (length: number, shortest: number | undefined): Pro
 
   const first = values.real ? length : Math.min(length, Number(values['warm-up']));
   for (let day = 0; day < first; day++) await runNight(lake, postmaster, day, day === 0 ? length - first : 0);
-  const measured = await Array.fromAsync({ length: length > 365 ? Math.min(nights, 3) : nights }, (_, at) =>
+  const measured = await Array.fromAsync({ length: nights }, (_, at) =>
     runNight(lake, postmaster, first + at),
   );
   const [reason] = measured.flatMap(({ computedAll }) => computedAll);

@@ -169,7 +169,9 @@ const write = async (
 const periodLine = ({ from, to }: ProduceInput['request'], until: string): string => {
   const inWords = (instant: string, shiftMs: number): string => {
     const moment = timeInBrazil(new Date(instant));
-    return moment.endsWith('00:00') ? timeInBrazil(new Date(Date.parse(instant) + shiftMs)).slice(0, 10) : moment;
+    return moment.endsWith('00:00')
+      ? timeInBrazil(new Date(Date.parse(instant) + shiftMs)).slice(0, 10)
+      : moment;
   };
 
   const end = to === undefined ? inWords(until, 0) : inWords(to, -1);

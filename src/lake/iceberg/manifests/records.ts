@@ -59,11 +59,10 @@ export const recordOf = <Value extends object>(
       Object.fromEntries(entries.map(([key, { name: of, write }]) => [of, write(value[key])])),
     read: (raw, names) => {
       const record = raw as AvroRecord;
-      const values = entries.map(([key, { id, name: of, read }]) => [
-        key,
-        read(record[names.get(id) ?? of], names),
-      ]);
-      return Object.fromEntries(values) as Value;
+      const value = {} as Value;
+      for (const [key, { id, name: of, read }] of entries)
+        value[key] = read(record[names.get(id) ?? of], names);
+      return value;
     },
   };
 };
@@ -126,6 +125,9 @@ export const mapOf = <Item>(
   },
   write: (map) =>
     [...map].sort(([a], [b]) => a - b).map(([key, value]) => ({ key, value: item.write(value) })),
-  read: (raw, names) =>
-    new Map((raw as AvroRecord[]).map(({ key, value }) => [Number(key), item.read(value, names)])),
+  read: (raw, names) => {
+    const map = new Map<number, Item>();
+    for (const { key, value } of raw as AvroRecord[]) map.set(Number(key), item.read(value, names));
+    return map;
+  },
 });
