@@ -1696,6 +1696,14 @@ CREATE TABLE quarantine_dismissals (
   PRIMARY KEY (table_name, quarantine_id)
 );
 
+-- src/platform: The results of recent reconciliations, with the changes that a restore lost.
+CREATE TABLE reconciliations (
+  journal_head text NOT NULL,
+  finished_at timestamp with time zone NOT NULL DEFAULT clock_timestamp(),
+  result jsonb NOT NULL,
+  PRIMARY KEY (journal_head)
+);
+
 -- src/orders: Orders that await a recheck.
 CREATE TABLE reconferencias (
   envelope_id text NOT NULL,
@@ -1709,13 +1717,14 @@ CREATE TABLE reconferencias (
 );
 CREATE INDEX reconferencias_por_posicao ON reconferencias USING btree (posicao);
 
--- src/platform: One row with the journal's location, and whether the database is behind it.
+-- src/platform: One row with the journal's location, whether the database is behind it, and the restore that it last accepted.
 CREATE TABLE recovery_state (
   single boolean NOT NULL DEFAULT true,
   created_at timestamp with time zone NOT NULL DEFAULT clock_timestamp(),
   journal_url text,
   behind_since timestamp with time zone,
   backup_lost_at timestamp with time zone,
+  accepted_restore text,
   PRIMARY KEY (single),
   CHECK (single)
 );

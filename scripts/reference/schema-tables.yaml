@@ -150,7 +150,8 @@ platform:
   leases: Leases, with their holders and fencing tokens.
   mensagens: The outbox of messages to other systems.
   open_codes: Customer codes, in clear while a legal hold or an erasure needs them.
-  recovery_state: One row with the journal's location, and whether the database is behind it.
+  reconciliations: The results of recent reconciliations, with the changes that a restore lost.
+  recovery_state: One row with the journal's location, whether the database is behind it, and the restore that it last accepted.
   run_tasks: Parts of a large run that any worker may take.
   runs: Runs of long work of every kind.
   kept_out_windows: The time ranges that no lookback may request until they are refilled.

@@ -11,6 +11,7 @@ import { openDatabaseClock } from '../platform/postgres/clock.ts';
 import { openProbe, watchDatabase } from '../platform/postgres/database-metrics.ts';
 import { openPool } from '../platform/postgres/pool.ts';
 import { startTelemetry } from '../platform/telemetry.ts';
+import { refuseRestoredCopy } from '../recovery/recovery.ts';
 import { showLoadedFiles } from './installation/loaded-files.ts';
 import { watchSizes } from './installation/sizes.ts';
 import { allQueues } from './queues.ts';
@@ -64,6 +65,7 @@ export const openBaseParts = async (
     statementSeconds: works ? 600 : 60,
   });
   opening.defer(() => db.end());
+  await refuseRestoredCopy(db);
 
   const { now: clock, close: closeClock } = await openDatabaseClock(db);
   opening.defer(closeClock);

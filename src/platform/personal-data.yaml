@@ -92,7 +92,8 @@
   tables:
     journal_entries: { kept: body, plain: kind segment_id }
     journal_segments: { plain: segment_id }
-    recovery_state: { plain: journal_url }
+    recovery_state: { plain: journal_url accepted_restore }
+    reconciliations: { redacted: result, plain: journal_head }
     epocas: { plain: servidor }
     lastro_migrations: { plain: name checksum }
   store:

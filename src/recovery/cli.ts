@@ -18,3 +18,6 @@ export const registerWith =
 /** Loads the reconciliation of a restored database. It is loaded on demand, because it imports most modules. */
 export const loadReconciliation = (): Promise<typeof import('./reconcile/reconcile.ts')> =>
   import('./reconcile/reconcile.ts');
+
+export const loadReconciliationHistory = (): Promise<typeof import('./reconcile/history.ts')> =>
+  import('./reconcile/history.ts');

@@ -30,6 +30,8 @@ export type RestoreRequest = RestoreTarget & {
   readonly incomplete?: boolean | undefined;
   /** Fail on a damaged base backup, instead of using the previous one. A drill must report the damage. */
   readonly noFallback?: boolean | undefined;
+  /** Keep every API and worker from starting on the result until it has taken over from the original. */
+  readonly marksAsCopy?: boolean | undefined;
   /** The object store, whose lost files come back if it is a folder. Default: only the database is restored. */
   readonly objectStore?: StoreTarget | undefined;
   readonly notice?: ((line: string) => void) | undefined;
@@ -68,7 +70,7 @@ const writeData = async (request: RestoreRequest, data: string): Promise<Restore
   for (const [id, { text }] of chain.wal.histories)
     await writeFile(join(pgWal, historyName(id)), text, { mode: 0o600 });
   const lsn = at || incomplete ? undefined : await findLastRecord(chain, replay, pgWal);
-  await writeRecoverySettings(data, { timeline, at, lsn });
+  await writeRecoverySettings(data, { timeline, at, lsn }, { marksAsCopy: request.marksAsCopy });
 
   const readFetched = (segment: Segment) => readFile(join(pgWal, segmentName(segment, backup.segmentBytes)));
   const walEndsAt = (await findLastCommit(chain, replay, readFetched)) ?? new Date(backup.finishedAt);

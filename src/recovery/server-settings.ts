@@ -5,6 +5,7 @@
 //   synchronous_standby_names   the WAL supervisor   the supervisor, a region's takeover, a restore
 //   the recovery target         a restore            PostgreSQL itself, when the recovery ends
 //   archive_mode = off          a restore            the operator, once the copy replaces the original
+//   lastro.restored_at          `lastro restore`     the next restore; a takeover cancels its effect (takeover.ts)
 //   a replica's catch-up        a promotion          that promotion, or its repetition after a kill
 //   a drill's configuration     the drill            the drill, with its whole copy
 
@@ -14,6 +15,7 @@ import { formatLsn } from '../platform/postgres/lsn.ts';
 import type { Db } from '../platform/postgres/pool.ts';
 import { receiverName } from '../platform/postgres/wal-copy.ts';
 import { codeOf } from '../shared/errors.ts';
+import { restoredAtSetting } from './takeover.ts';
 
 type Settings = Readonly<Record<string, string | number>>;
 
@@ -67,19 +69,26 @@ const recoverySettings = ({ timeline, at, lsn }: RecoveryTarget): Settings => {
 const recoverySettingNames = Object.keys(recoverySettings({ timeline: 1 }));
 
 /** Matches the lines that an earlier restore left in `postgresql.auto.conf`. */
-const earlierRecoveryLine = /^(recovery_target|restore_command = 'false'|hot_standby = 'off')/;
+const earlierRecoveryLine =
+  /^(recovery_target|restore_command = 'false'|hot_standby = 'off'|lastro\.restored_at)/;
 
 /**
  * Makes a restored data folder replay its WAL at the first start. The settings go in a separate file that the server
  * deletes after recovery. If they stayed, a standby cloned from this server would inherit them and never start, and
  * Lastro's database roles lack the right to reset them.
+ * @param marksAsCopy if true, no API or worker starts on the database until it has taken over
  */
-export const writeRecoverySettings = async (data: string, target: RecoveryTarget): Promise<void> => {
+export const writeRecoverySettings = async (
+  data: string,
+  target: RecoveryTarget,
+  { marksAsCopy = false } = {},
+): Promise<void> => {
   const added = linesOf({
     // An external server's WAL archive belongs to that server; its restored copy must never write there.
     archive_mode: 'off',
     // No WAL receiver is connected to the restored server yet, so synchronous commits would wait for ever.
     synchronous_standby_names: '',
+    ...(marksAsCopy && { [restoredAtSetting]: new Date().toISOString() }),
     ...includeRecovery,
   });
   const original = await readFile(join(data, autoFile), { encoding: 'utf8', flag: 'a+' });

@@ -98,6 +98,7 @@ const readingCommands = [
   'consolidate events --table k.events --dry-run',
   'consolidate runs',
   'dashboard list',
+  'database reconciliations',
   'drill list',
   'hold',
   'jobs',

@@ -11,6 +11,7 @@ import { currentEpoch, ensureEpoch } from '../../platform/journal/epochs.ts';
 import { isBehind } from '../../platform/journal/state.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { openConfiguredStore } from '../../platform/store/configured-store.ts';
+import { loadReconciliationHistory } from '../../recovery/cli.ts';
 import { resetRecoverySettings } from '../../recovery/recovery.ts';
 import { openCommandPostgres } from '../command-postgres.ts';
 
@@ -36,12 +37,29 @@ Run it after any restore that \`lastro restore\` did not finish itself: Aurora, 
 everything that uses the old database first. It recovers the archive, takes away again what was taken away after the
 restored time, checks every table, and lists for each area what is lost. It also starts a new epoch, so that message
 consumers miss no messages.
-It is safe to repeat. Exit code 1 if something could not be recovered.
+It is safe to repeat, and \`lastro database reconciliations\` prints its list again.
+Exit code 1 if something could not be recovered.
 
 Examples:
   lastro database restored --reason "restored to 02:10, incident 4711"`,
     )
     .action((options: Options) => restored(context, options));
+  effect(database.command('reconciliations'), 'reads')
+    .description('print the results of recent reconciliations again, with the changes that were lost')
+    .option(...jsonOption)
+    .addHelpText(
+      'after',
+      `
+A result is kept for 36 days, or a day longer than BACKUP_KEEP_DAYS if that is more.
+
+Examples:
+  lastro database reconciliations`,
+    )
+    .action(async ({ json }: Pick<Options, 'json'>) => {
+      const { listReconciliations, reconciliationsText } = await loadReconciliationHistory();
+      const stored = await listReconciliations(await context.postgres());
+      await writeOutput(context, json, stored, reconciliationsText(stored));
+    });
   effect(database.command('init'), 'writes')
     .description('create an empty database in a home or store that already had one')
     .requiredOption('--reason <text>', 'reason for not restoring a backup, recorded in the audit trail')

@@ -10,12 +10,14 @@ export const recentEntryDays = (backupKeepDays: number): number => Math.max(35, 
 
 /**
  * Deletes the recovery journal's old checkpoints, and up to 500 of its segments (stored batches of entries)
- * that hold only order desk entries and are too old for any restore to need.
+ * that hold only order desk entries and are too old for any restore to need. The stored results of
+ * reconciliations repeat such entries, and are kept for as many days.
  */
 export const expireSegments = async ({ db, store }: Stores, days: number): Promise<void> => {
   // Checkpoints (journal publications without entries) are kept for a day, because in a replica of the object
   // store the `journal/head` pointer may still name an old one.
   await db.query(`DELETE FROM journal_segments WHERE checkpoint AND created_at < now() - interval '1 day'`);
+  await db.query('DELETE FROM reconciliations WHERE finished_at < now() - make_interval(days => $1)', [days]);
   const { rows } = await db.query<{ id: string }>(
     `SELECT segment_id AS id FROM journal_segments
      WHERE created_at < now() - make_interval(days => $1) AND starts_with(segment_id, $2) ORDER BY created_at LIMIT 500`,

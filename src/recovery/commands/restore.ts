@@ -46,7 +46,8 @@ export const addRestoreCommand = (program: Command, context: CliContext, reconci
       `
 Nothing is overwritten. Stop everything that uses the old database first, or both would accept orders.
 Exit code 1 if the WAL cannot be replayed to its end, if something in the object store cannot be recovered, or if the
-original database is still running, so that the result is only a copy.
+original database is still running, so that the result is only a copy. No API or worker starts on such a copy, or on
+the result of --into, until \`lastro database restored\` has run.
 
 Examples:
   lastro restore
@@ -55,7 +56,13 @@ Examples:
     .action(async ({ at, into, json, ...options }: RestoreOptions) => {
       const config = context.config();
       const notice = (line: string): void => void context.stderr.write(`lastro: ${line}\n`);
-      const request = { ...options, at: parseTime(at), objectStore: storeTargetOf(config), notice };
+      const request = {
+        ...options,
+        at: parseTime(at),
+        objectStore: storeTargetOf(config),
+        marksAsCopy: true,
+        notice,
+      };
       if (into === undefined && config.DATABASE_URL !== undefined)
         throw new ExpectedError(
           'DATABASE_URL is set: pass --into FOLDER, and start your PostgreSQL server on it',

@@ -228,11 +228,14 @@ describe('a process that starts on a restored database', () => {
 });
 
 describe('the reconciliation', () => {
+  let firstResult: Reconciliation;
+
   it('reconciliation lists by bank area the operations that a restore undid, except mandate changes that an operator has already confirmed', async () => {
     await site.lastro('mandates', 'confirm', '900.000.303-25', '--reason', 'Entered by mistake');
     const { reconciliation } = await site.lastro<{ reconciliation: Reconciliation }>(
       ...['database', 'restored', '--reason', 'test'],
     );
+    firstResult = reconciliation;
     const outcomes = reconciliation.undone.map(({ area, id, reapplied }) => `${area} ${id} ${reapplied}`);
     expect(outcomes.sort()).toEqual(
       [
@@ -248,6 +251,18 @@ describe('the reconciliation', () => {
     // The other lost order's contract has a CPF, which the journal must not keep.
     expect(undoneText(reconciliation.undone).filter((line) => /\bCCB/.test(line))).toEqual([
       expect.stringMatching(`LOST .*${keys.lostOpen}.*area JUR01, contract "CCB 2026/17"`),
+    ]);
+  });
+
+  it('the list of lost changes can be printed again, even after the reconciliation is repeated', async () => {
+    await site.lastro('database', 'restored', '--reason', 'The first output is lost');
+
+    const { stdout } = await site.attempt('database', 'reconciliations');
+    expect(stdout).toMatch(new RegExp(`LOST .*${keys.lostOpen}.*area JUR01, contract "CCB 2026/17"`));
+    expect(stdout).toMatch(new RegExp(`LOST .*${keys.lostSigned}`));
+    expect(stdout).not.toContain(limited.cpf);
+    expect(await site.lastro('database', 'reconciliations')).toEqual([
+      { finishedAt: expect.any(String), reconciliation: firstResult },
     ]);
   });
 
@@ -325,6 +340,11 @@ describe('operation after reconciliation', () => {
       await site.pool().query(`UPDATE journal_segments SET created_at = created_at - interval '40 days'
         WHERE created_at < (SELECT max(created_at) FROM journal_segments)`);
       await expireSegments(journal, 36);
+      expect(await site.lastro('database', 'reconciliations')).toHaveLength(1);
+      await site.pool().query(`UPDATE reconciliations SET finished_at = finished_at - interval '40 days'`);
+      await expireSegments(journal, 36);
+      expect(await site.lastro('database', 'reconciliations')).toEqual([]);
+
       const left = await segments();
       expect(left.filter((id) => id.startsWith('recent/')).length).toBeLessThanOrEqual(1);
       expect(left.length).toBeLessThan(all.length);

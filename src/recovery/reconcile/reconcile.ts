@@ -43,7 +43,9 @@ import { messageOf } from '../../shared/errors.ts';
 import { defineNotice } from '../../shared/notice.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import type { ReconcileRequest } from '../contract.ts';
+import { recordTakeover } from '../takeover.ts';
 import { type DeskReplayDeps, narrowReaders, replayDesk } from './desk.ts';
+import { storeReconciliation } from './history.ts';
 import { type Reconciliation, reconciliationText } from './reconciliation.ts';
 
 type LoadQueues = () => Promise<readonly Queue<object>[]>;
@@ -69,6 +71,8 @@ export const reconcile = (
 ): Promise<{ result: Reconciliation; text: string }> =>
   withOpened(openLakeFor(request), async ({ lake, publish }) => {
     const { config, pool, mode, acceptLoss = false } = request;
+    // The services may start even if the reconciliation does not finish: orders are accepted meanwhile.
+    if (mode === 'take over') await recordTakeover(pool);
     await using _ = await markReconciling({ db: pool, store: lake.store });
     const archiving = await loadArchiveReconciliation();
     const journal = openJournal(config, pool, lake.store);
@@ -137,6 +141,7 @@ export const reconcile = (
     if (finished) {
       const { replayLakeErasures } = await loadErasureReplay();
       const expireErased = await replayLakeErasures({ config, lake, journal }, backlog);
+      await storeReconciliation(pool, backlog, result);
       await completeReplay(journal, backlog);
       await expireErased();
       await archiving.cleanUpReconciledArchive(deps);

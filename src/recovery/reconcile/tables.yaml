@@ -137,6 +137,7 @@ back:
   - plataformas
   - publication_erasures
   - quarantine_dismissals
+  - reconciliations
   - reconferencias
   - recovery_state
   - released_files
