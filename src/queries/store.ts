@@ -4,7 +4,7 @@ import { requireVersion } from '../platform/http/versions.ts';
 import type { Db, Tx } from '../platform/postgres/pool.ts';
 import { recordAudit } from '../platform/security/audit.ts';
 import type { Definitions, Kind } from './definitions.ts';
-import { withoutCpfDefaults } from './shared-defaults.ts';
+import { hasWrittenCpf, mentionsCpf, withoutCpfDefaults } from './shared-cpfs.ts';
 
 /** Whoever opens or changes a saved query or a dashboard. */
 export type User = Pick<Principal, 'clientId' | 'subject' | 'areas'>;
@@ -59,7 +59,17 @@ const selectSql = `
     AND ($1::text IS NULL OR ${isOpenSql('a')} OR dashboards IS NOT NULL)
   ORDER BY lower(definition->>'name'), id`;
 
-/** Lists by name what a user may open, or everything if `user` is null. Others' queries lack their default CPFs. */
+/** What somebody other than the owner gets: no default CPFs, and nothing at all if a CPF is written in the text. */
+const forOthers = <K extends Kind>(saved: Saved<K>): Saved<K>[] => {
+  if (hasWrittenCpf(saved.definition)) {
+    return [];
+  }
+
+  const dashboards = saved.dashboards.filter(({ name }) => !mentionsCpf(name));
+  return [{ ...saved, ...withoutCpfDefaults(saved.definition), dashboards }];
+};
+
+/** Lists by name what a user may open, or everything if `user` is null. */
 export const listSaved = async <K extends Kind>(
   db: Db,
   user: User | null,
@@ -69,9 +79,7 @@ export const listSaved = async <K extends Kind>(
   const who = [user?.clientId ?? null, user?.subject ?? null, [...(user?.areas ?? [])]];
   const { rows } = await db.query<Saved<K>>(selectSql, [...who, kind, ids ?? null]);
 
-  return rows.map((saved) =>
-    user === null || isOwner(user, saved) ? saved : { ...saved, ...withoutCpfDefaults(saved.definition) },
-  );
+  return rows.flatMap((saved) => (user === null || isOwner(user, saved) ? [saved] : forOthers(saved)));
 };
 
 /** @throws Problem `not-found`, also for one that is not shared with the user */
@@ -123,10 +131,47 @@ export const lockForEdit = async <K extends Kind>(
   requireVersion(edit.basedOn, { stored: contentOf(stored), edited: contentOf(edit) });
 };
 
+/** @throws Problem `conflict` if saving this would give a CPF in a text to somebody else */
+const refuseSharedCpf = async (
+  tx: Tx,
+  user: User,
+  { id, sharedWith, definition }: Pick<Saved<Kind>, 'id' | 'sharedWith' | 'definition'>,
+): Promise<void> => {
+  const refusal = (subject: string): Problem =>
+    new Problem(
+      'conflict',
+      `${subject} has a CPF, which its readers may not be allowed to see. Remove the CPF, or use a text parameter in SQL; otherwise share neither the query nor a dashboard that shows it.`,
+      { members: { reason: 'cpf_shared' } },
+    );
+
+  if ('sql' in definition) {
+    const [stored] = await listSaved(tx, user, 'query', [id]);
+    const isShared = sharedWith !== null || stored?.dashboards.some((each) => each.sharedWith !== null);
+    if (isShared && hasWrittenCpf(definition)) {
+      throw refusal(`The SQL, name or description of the query ${id}`);
+    }
+    return;
+  }
+
+  if (sharedWith === null) {
+    return;
+  }
+  if (hasWrittenCpf(definition)) {
+    throw refusal("The dashboard's name or description");
+  }
+
+  const shownIds = definition.panels.map(({ query }) => query);
+  const shown = await listSaved(tx, user, 'query', shownIds);
+  const leaking = shown.find((query) => hasWrittenCpf(query.definition));
+  if (leaking) {
+    throw refusal(`The SQL, name or description of the query ${leaking.id}`);
+  }
+};
+
 /**
  * Creates or replaces one of the user's queries or dashboards.
  * @throws Problem `forbidden` if it is shared with an area that the user is not in; `conflict` if the id is somebody
- * else's, or the user has too many
+ * else's, the user has too many, or it would share a CPF
  */
 export const putSaved = async <K extends Kind>(
   tx: Tx,
@@ -139,6 +184,8 @@ export const putSaved = async <K extends Kind>(
       'forbidden',
       `You can share only with your own areas, and ${sharedWith} is not one of them.`,
     );
+
+  await refuseSharedCpf(tx, user, { id, sharedWith, definition });
 
   const others = await tx.query(
     'SELECT FROM saved_analyses WHERE client_id = $1 AND subject = $2 AND kind = $3 AND id <> $4',

@@ -85,6 +85,11 @@ const byReason: Record<string, Words> = {
     title: 'Esta consulta está em um painel seu',
     advice: 'Retire o quadro dela antes de excluí-la.',
   },
+  cpf_shared: {
+    title: 'Um CPF no SQL, no nome ou na descrição não pode ser compartilhado',
+    advice:
+      'Nada foi gravado. Retire o CPF ou, no SQL, troque-o por um parâmetro de texto, como $cpf. Para mantê-lo, não compartilhe a consulta nem um painel que a mostre.',
+  },
   panel_unavailable: {
     title: 'O painel está vazio, ou tem um quadro indisponível',
     advice: 'Quem fez o painel pode retirar o quadro.',

@@ -297,6 +297,38 @@ describe('sharing', () => {
     expect(await status('GET', path, tokens.colleague)).toBe(404);
   });
 
+  it('refuses to share a CPF in the text of a query or dashboard, and withholds one that is stored', async () => {
+    const { owner, colleague } = tokens;
+    const literal = { name: 'Caso', sql: `FROM loja.pagamentos WHERE cpf = '${osvaldo}'` };
+    const refused = await desk.call('POST', '/v1/queries', {
+      as: owner,
+      body: { ...literal, sharedWith: '*' },
+    });
+    expect(refused.body).toMatchObject({ status: 409, reason: 'cpf_shared' });
+    expect(refused.text).not.toContain(osvaldo);
+
+    const [secret, plain] = [await save(literal), await save({ ...payments, sharedWith: null })];
+    const showing = (query: string) => ({
+      name: 'Caso',
+      sharedWith: '*',
+      panels: [{ query, show: 'table' }],
+    });
+    expect(await status('POST', '/v1/dashboards', owner, showing(secret))).toBe(409);
+    expect(await status('POST', '/v1/dashboards', owner, { ...showing(plain), about: osvaldo })).toBe(409);
+
+    const body = showing(plain);
+    const { id } = (await desk.call<Dashboard>('POST', '/v1/dashboards', { as: owner, body })).body;
+    expect(await status('PUT', `/v1/queries/${plain}`, owner, { ...literal, sharedWith: null })).toBe(409);
+
+    await desk.db.query("UPDATE saved_analyses SET shared_with = '*' WHERE id = $1", [secret]);
+    expect(await status('GET', `/v1/queries/${secret}`, colleague)).toBe(404);
+    expect(await status('GET', `/v1/queries/${secret}`, owner)).toBe(200);
+
+    for (const path of [`dashboards/${id}`, `queries/${secret}`, `queries/${plain}`]) {
+      await status('DELETE', `/v1/${path}`, owner);
+    }
+  });
+
   it("names the dashboards that show a query, but not the owner's private ones to others", async () => {
     const query = await save({ ...payments, sharedWith: null });
     const create = async (name: string, sharedWith: string | null) => {
