@@ -170,9 +170,31 @@ it.each([undefined, 'common'] as const)(
   },
 );
 
-it('with the default parsing rules, a CSV column of values like 5.077 keeps its decimal point even if one value has a decimal comma', async () => {
-  const lines = Array.from({ length: 20 }, (_, id) => `${id};5.077\n`).join('');
-  expect(await typed(`id;taxa\n${lines}20;5,1\n`, { columns: rate })).toEqual(Array(20).fill('5.0770'));
+const quantity = { peso: { type: 'decimal(12,3)' } } as const;
+
+it.each([
+  ['semicolons', 'id;peso\n1;25.000\n', {}],
+  ["another column's decimal comma", 'id\tpeso\tvalor\n1\t25.000\t1,50\n', {}],
+  ['one decimal comma among many values', `id\tpeso\n${'1\t25.000\n'.repeat(20)}2\t5,1\n`, {}],
+  ['both marks in the column', 'id\tpeso\n1\t25.000\n2\t5,1\n3\t5.1\n', {}],
+  ["the source's option", 'id\tpeso\n1\t25.000\n', { decimal: ',' }],
+] as const)('with the default parsing rules, 25.000 fails the run given %s', async (_, text, options) => {
+  await expect(typed(text, { columns: quantity }, options)).rejects.toThrow(/25\.000.*decimal: ','/);
+});
+
+it('with the default parsing rules, 25.000 follows a declared mark, or has a decimal point if nothing contradicts it', async () => {
+  const text = 'id;peso\n1;25.000\n';
+  const declaring = (decimal: '.' | ',') => ({ columns: { peso: { ...quantity.peso, decimal } } });
+
+  expect(await typed(text, declaring(','))).toEqual(['25000.000']);
+  expect(await typed(text, declaring('.'))).toEqual(['25.000']);
+  expect(await typed(text, { columns: quantity }, { decimal: '.' })).toEqual(['25.000']);
+  expect(await typed(text, { columns: quantity }, { decimal: { peso: ',' } })).toEqual(['25000.000']);
+  expect(await typed(`${text}2;1.5\n`, { columns: quantity })).toEqual(['25.000', '1.500']);
+  expect(await typed('id\tpeso\n1\t25.000\n', { columns: quantity })).toEqual(['25.000']);
+
+  const columns = { ...quantity, ...rate };
+  expect(await typed('id;peso;taxa\n1;25.000;1.5\n', { columns })).toEqual(['25.000', '1.5000']);
 });
 
 it('normalises column names, zero-pads CPFs and rejects invalid values like lastro load when silver.rules is common', async () => {

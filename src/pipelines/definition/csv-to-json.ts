@@ -19,6 +19,7 @@ import { FileError, quoted } from '../../platform/io/file-error.ts';
 import type { Source } from '../../platform/io/source.ts';
 import { isShortenedNumber, readNumber } from '../../shared/written/number.ts';
 import { silverRule } from './column-rules.ts';
+import { hasDefaultPoint, type ProfiledColumn } from './csv-decimal-mark.ts';
 import { type Declared, matchTitles, type Where } from './csv-titles.ts';
 import type { Silver, SilverColumn } from './declaration.ts';
 
@@ -44,24 +45,6 @@ const declaredOrder = (column: Declared | undefined): SilverColumn['dateOrder'] 
   column?.dateOrder ?? orderOfFormat(column?.format);
 
 const isNumericType = (type: string): boolean => /^(int|long|float|double|decimal)/.test(type);
-
-/**
- * Maximum fraction of a column's numbers that may have a decimal comma while the column is still read with
- * decimal points.
- */
-const maxOddCommas = 0.05;
-
-/**
- * Whether a column is read with a decimal point under strict parsing (`silver.rules` unset). If its type can
- * hold three decimals, the point in 5.077 is a decimal point, whatever the rest of the file suggests. The
- * exception is a column whose own values have decimal commas: 5,077 must not become 5077.
- */
-const hasDefaultPoint = (column: Declared | undefined, { counts, marks }: Profile): boolean => {
-  if (!/^(float|double|decimal\(\d+, ?([3-9]|\d\d)\))$/.test(column?.type ?? '')) return false;
-  const { '.': points, ',': commas } = marks.counts;
-  if (points > 0) return points >= commas;
-  return commas <= maxOddCommas * counts.number && !marks.first.ambiguous?.text.includes(',');
-};
 
 /**
  * Parses a number with the decimal mark detected in the file. Used for a value that does not fit its column,
@@ -217,8 +200,19 @@ export const readColumns = async (
     ...(typeof given === 'string' ? { '*': given } : given),
   });
   const profiles = await profilesOf(table, options.signal);
+  const profiled = {
+    name: file.name,
+    separator: table.assumptions().separator,
+    decimal: options.decimal,
+    columns: profiles.map((profile, at) => ({
+      title: table.header[at] ?? '',
+      declared: declared[at],
+      profile,
+    })),
+  };
   const markOf = (column: Declared | undefined, at: number): SilverColumn['decimal'] =>
-    column?.decimal ?? (!isCommon && hasDefaultPoint(column, profiles[at] as Profile) ? '.' : undefined);
+    column?.decimal ??
+    (!isCommon && hasDefaultPoint(profiled, profiled.columns[at] as ProfiledColumn) ? '.' : undefined);
   const columns = columnsOf(file.name, table, profiles, {
     ...options,
     types: byTitle((column) => readerType(column, isCommon)),
