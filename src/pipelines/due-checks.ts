@@ -32,7 +32,7 @@ export type DueChecks = {
   readonly isCorrectable: boolean;
 };
 
-const isCorrectable = (
+export const isCorrectable = (
   pipeline: Pipeline,
   { rows, differences: { missing, extra, changed } }: Comparison,
 ): boolean => {

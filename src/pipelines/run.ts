@@ -15,7 +15,7 @@ import { listIntervals } from '../platform/ledger/queries.ts';
 import { transaction } from '../platform/postgres/pool.ts';
 import { abandonOutdatedSets, dueOrChanged } from './changed-source.ts';
 import type { Pipeline } from './definition/declaration.ts';
-import type { CadenceName } from './definition/windows.ts';
+import { type CadenceName, returnsChanges } from './definition/windows.ts';
 import { runDueChecks } from './due-checks.ts';
 import { type DueWindow, dueWindows } from './due-windows.ts';
 import { waitingSets } from './extract/capture-sets.ts';
@@ -44,6 +44,7 @@ import { applyLayout, claimSilver, historyTable, silverTable } from './schema/si
 import { type LazySession, withLazySession } from './session.ts';
 import { mergeSilver } from './transform/transform.ts';
 import type { PipelineDeps } from './types.ts';
+import { clearMarks, findUnloggedChanges, markedSets, recordRefusal } from './unlogged-changes.ts';
 
 export const layers = ['silver', 'gold', 'checks'] as const;
 export type Layer = (typeof layers)[number];
@@ -115,7 +116,7 @@ export const runPipeline = (
     const { windows, lost }: Loaded =
       !loadsSilver(layer) || !(await hasWork(run, options))
         ? { windows: [] }
-        : await underLease(deps, pipeline, signal, (held) => loadSilver({ ...run, ...held }, options));
+        : await loadAndCorrectSilver(run, options);
     await deps.failpoint?.('between-layers');
     const refreshed =
       layer === 'silver' || layer === 'checks'
@@ -128,7 +129,7 @@ export const runPipeline = (
 
     const own = layer === 'silver' ? undefined : await runDueChecks(deps, session, pipeline, signal);
     if (own?.isCorrectable && layer === undefined && options.windows === undefined) {
-      const corrected = await readWholeTable(deps, pipeline, signal);
+      const corrected = await runPipeline(deps, pipeline, await wholeTableOptions(deps, pipeline, signal));
       return {
         ...corrected,
         windows: [...windows, ...corrected.windows],
@@ -151,15 +152,15 @@ export const runPipeline = (
     };
   });
 
-/** Applies what a comparison with a database table has found, as a backfill with `--remove-missing` does. */
-const readWholeTable = async (
+/** The options of a backfill of a database table with `--remove-missing`. */
+const wholeTableOptions = async (
   deps: PipelineDeps,
   pipeline: Pipeline,
   signal: AbortSignal,
-): Promise<PipelineRun> => {
+): Promise<RunOptions> => {
   const due = await dueWindows(deps.pool, pipeline, { now: deps.clock(), refill: true });
   const windows = due.slice(-1).map((window) => ({ ...window, readsAll: true }));
-  return runPipeline(deps, pipeline, { windows, lostKeys: 'remove', signal });
+  return { windows, lostKeys: 'remove', signal };
 };
 
 /** Records the definition, and applies an edit that changes no row. */
@@ -278,7 +279,41 @@ type Unheld = Pick<LeasedPipeline, 'deps' | 'pipeline'>;
 
 type Loaded = { readonly windows: WindowOutcome[]; readonly lost?: LostKeys | undefined };
 
+/** Loads silver, and then applies the changes that the source's log has omitted, before gold reads silver. */
+const loadAndCorrectSilver = async (
+  run: Omit<LeasedPipeline, 'fence' | 'signal'>,
+  options: RunOptions,
+): Promise<Loaded> => {
+  const { deps, pipeline } = run;
+  const { signal } = options;
+  const leased = <T>(work: (held: LeasedPipeline) => Promise<T>): Promise<T> =>
+    underLease(deps, pipeline, signal, (held) => work({ ...run, ...held }));
+
+  const loaded = await leased((held) => loadSilver(held, options));
+  const hasFailed = loaded.windows.some(({ state }) => state === 'failed');
+  const mayCorrect = returnsChanges(pipeline) && options.windows === undefined && !hasFailed;
+  const marked = mayCorrect ? await markedSets(deps.pool, pipeline.name) : [];
+  if (marked.length === 0) {
+    return loaded;
+  }
+
+  const finding = await findUnloggedChanges(run, signal);
+  if (finding.kind === 'refused') {
+    return { windows: [...loaded.windows, await leased((held) => recordRefusal(held, finding.error))] };
+  }
+  if (finding.kind === 'equal') {
+    await clearMarks(deps.pool, marked);
+    return loaded;
+  }
+
+  const wholeTable = await wholeTableOptions(deps, pipeline, signal);
+  const corrected = await leased((held) => loadSilver(held, wholeTable));
+  return { ...corrected, windows: [...loaded.windows, ...corrected.windows] };
+};
+
 const loadSilver = async (run: LeasedPipeline, options: RunOptions): Promise<Loaded> => {
+  // A mark that this read sets must stay: the read may return logged rows of a partition that is already gone.
+  const marked = options.lostKeys === 'remove' ? await markedSets(run.deps.pool, run.pipeline.name) : [];
   const windows = await loadWindows(run, options);
   const { deps, pipeline, fence } = run;
   const { lostKeys } = options;
@@ -295,6 +330,9 @@ const loadSilver = async (run: LeasedPipeline, options: RunOptions): Promise<Loa
     : await findLostKeys(tools, pipeline, options.windows ?? [], lostKeys === 'remove' ? fence : undefined);
   if (lost?.isRemoved) {
     windows.push(await rebuildSilver(run, false));
+  }
+  if (marked.length > 0 && lost && !lost.unknownBecause) {
+    await clearMarks(deps.pool, marked);
   }
   if (outdated && !lost?.unknownBecause) {
     await markReplaced(deps.pool, pipeline, outdated);

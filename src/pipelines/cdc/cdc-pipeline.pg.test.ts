@@ -257,7 +257,9 @@ it("a renamed column stops the run, and readAs joins the log's two names", { tag
   ]);
 });
 
-it('names the remedy for a partitioned table, and for a dropped partition', { tags: ['slow'] }, async () => {
+it('follows the partitions that are attached, detached, truncated or dropped', {
+  tags: ['slow'],
+}, async () => {
   await source.run(`CREATE TABLE pix (id bigint PRIMARY KEY, saldo int) PARTITION BY LIST (id);
     CREATE TABLE pix_1 PARTITION OF pix FOR VALUES IN (1); CREATE TABLE pix_2 PARTITION OF pix DEFAULT;
     CREATE PUBLICATION pix FOR TABLE pix; INSERT INTO pix VALUES (1, 1)`);
@@ -265,8 +267,29 @@ it('names the remedy for a partitioned table, and for a dropped partition', { ta
 
   await source.run(remedy);
   expect(await follow('pix')).toContain('1 new');
-  await source.run('DROP TABLE pix_1');
-  expect(await follow('pix')).toMatch(/no longer has: pix_1;.*--remove-missing/);
+
+  const idsAfter = async (sql: string): Promise<number[]> => {
+    await source.run(sql);
+    expect(await follow('pix')).not.toContain('failed');
+    return (await fixture.rows('silver.pix', 'id')).map(({ id }) => Number(id));
+  };
+  const attach = 'ALTER TABLE pix ATTACH PARTITION pix_3 FOR VALUES IN (3, 4, 5)';
+
+  await source.run('CREATE TABLE pix_6 PARTITION OF pix FOR VALUES IN (6)');
+  expect(await follow('pix')).not.toContain('partitions');
+
+  const filled = 'CREATE TABLE pix_3 (LIKE pix); INSERT INTO pix_3 VALUES (3, 3), (4, 4), (5, 5)';
+  expect(await idsAfter(`${filled}; ${attach}; INSERT INTO pix VALUES (2, 2)`)).toEqual([1, 2, 3, 4, 5]);
+  expect(await idsAfter('INSERT INTO pix VALUES (6, 6); DROP TABLE pix_6, pix_1')).toEqual([2, 3, 4, 5]);
+  expect(await idsAfter('TRUNCATE pix_2')).toEqual([3, 4, 5]);
+
+  await source.run('ALTER TABLE pix DETACH PARTITION pix_3');
+  expect(await follow('pix')).toMatch(/failed: .*3 of 3 rows.*--remove-missing/);
+  expect(await follow('pix')).toMatch(/failed: .*3 of 3 rows/);
+  expect(await fixture.rows('silver.pix', 'id')).toHaveLength(3);
+
+  expect(await idsAfter(`DELETE FROM pix_3 WHERE id = 5; ${attach}`)).toEqual([3, 4]);
+  expect(await follow('pix')).not.toMatch(/partitions|silver:/);
 });
 
 it('names the remedy for an infinite date', { tags: ['slow'] }, async () => {

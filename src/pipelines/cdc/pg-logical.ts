@@ -15,8 +15,9 @@ import {
   withTable,
 } from '../database/source-table.ts';
 import type { CustomSource, SourcePage } from '../definition/declaration.ts';
-import { columnFilter, listPartitions, lostPartitionsNotice } from './layout.ts';
+import { columnFilter } from './layout.ts';
 import { type LogLimits, readLogPage } from './log-reading.ts';
+import { havePartitionsChanged, listPartitions, partitionsChangedNotice } from './partitions.ts';
 import { lookUp } from './pg-rows.ts';
 import {
   checkPublication,
@@ -213,10 +214,17 @@ export const pgLogicalSource = (options: LogicalSourceOptions): CustomSource => 
       const described = await reading.open(async (table) => table);
       const { columns, readsAll, notice } = columnChanges(described, knownColumns);
       const partitions = await withPostgres(reading.url, (db) => listPartitions(db, options.table));
-      const layout = { ...tableLayout(described), partitions };
-      const notices = [notice, lostPartitionsNotice(partitions, knownLayout?.partitions)].filter(
-        (each) => each !== undefined,
-      );
+      const hasUnloggedChanges =
+        before !== null && havePartitionsChanged(partitions, knownLayout?.partitions ?? []);
+      const layout = {
+        ...tableLayout(described),
+        partitions: partitions.map(({ version }) => version),
+        ...(hasUnloggedChanges && { hasUnloggedChanges }),
+      };
+      const notices = [
+        ...(notice ? [notice] : []),
+        ...(hasUnloggedChanges ? [partitionsChangedNotice({ table: options.table })] : []),
+      ];
 
       const first: Next = before
         ? { ...logFrom(start, await withPostgres(reading.url, currentPosition)), thenTable: readsAll }

@@ -117,7 +117,10 @@ export type SourcePage = {
     readonly withheld: readonly string[];
     /** The columns that `readAs` gave another name. */
     readonly renamed?: readonly string[];
+    /** For a source that reads a log: the version of each of the table's partitions. */
     readonly partitions?: readonly string[];
+    /** True if rows may have joined or left the table, since the previous read, without a record in its log. */
+    readonly hasUnloggedChanges?: boolean;
     /** The columns that were read. A renamed column keeps its `identity`. */
     readonly columns?: readonly {
       readonly name: string;
