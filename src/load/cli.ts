@@ -44,7 +44,7 @@ export const register: RegisterCommands = (program, context) => {
     .addOption(
       new Option(
         '--changed-files <kind>',
-        "in an append, whether a loaded file that has changed is a correction, which replaces that file's rows, or a new delivery; the table remembers it",
+        "in an append, whether a loaded file that has changed is a correction, which replaces that file's rows, or a new delivery; delivery also adds a loaded file's namesake from another folder; the table remembers it",
       ).choices(['correction', 'delivery']),
     )
     .option('--replace', "replace all of the table's rows")

@@ -4,7 +4,7 @@ import { ExpectedError } from '../platform/errors.ts';
 import { FileError } from '../platform/io/file-error.ts';
 import { sizeOf } from '../platform/io/source.ts';
 import { distinctNotices, type Notice } from '../shared/notice.ts';
-import { refuseSuccessors } from './changed-files/successors.ts';
+import { refuseMovedCorrections, refuseSuccessors } from './changed-files/successors.ts';
 import { describeInput, type Input, type SourceFile } from './inputs/input.ts';
 import { learnFrom, withTypes } from './inputs/learn.ts';
 import { withPartitions } from './inputs/partitions.ts';
@@ -163,6 +163,7 @@ export const selectFiles = async (
     : { ...(keyed ?? splitRepeated(request, target.loaded, current)), replacement: undefined };
   if (fresh.length > 0) requireMode(request, target.memory);
   if (modeOf(request) === 'append' && !request.force) await refuseSuccessors(work, recipe, { files, fresh });
+  if (replacement) refuseMovedCorrections(work, recipe, { files, fresh }, replacement.columns);
 
   const checkUnchanged = async (): Promise<void> => {
     for (const { name, path, version } of fresh)

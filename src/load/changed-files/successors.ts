@@ -1,4 +1,4 @@
-/** Finds an appended file that seems to take a loaded file's place under another name. */
+/** Finds an added file that seems to take a loaded file's place under another name. */
 import { basename, dirname, extname } from 'node:path';
 import { ExpectedError } from '../../platform/errors.ts';
 import type { SourceFile } from '../inputs/input.ts';
@@ -21,6 +21,15 @@ const unmarked = (path: string): string => {
   const extension = extname(path);
   const stem = path.slice(0, path.length - extension.length);
   return stem.replace(/( ?\(\d\)|[ _.-](v\d|corri\p{L}+|correc\p{L}+|retif\p{L}+|fixed))$/iu, '') + extension;
+};
+
+/** Removes such marks from a path's folders, and the folders that are only a mark, such as `corrigido/`. */
+const inUnmarkedFolders = (path: string): string => {
+  const mark = /(^|[ _.-])(v\d|corri[gj]\p{L}+|corre[cç]\p{L}+|retifi\p{L}+|fixed)$| ?\(\d\)$/iu;
+  const folders = dirname(path)
+    .split('/')
+    .map((folder) => folder.replace(mark, ''));
+  return [...folders.filter(Boolean), basename(path)].join('/');
 };
 
 /** The loaded files that have left the folders of this load. */
@@ -120,6 +129,46 @@ export const refuseSuccessors = async (
       refuse(
         `${file.name} is named like a correction of the loaded ${original.name}`,
         `load it alone, with ${option}`,
+      );
+    }
+  }
+};
+
+/**
+ * With `--replace-by source_file`, a file replaces only the rows of its own path, so a correction in another folder
+ * would be added to them.
+ * @param files all files of the input, of which the load would read the `fresh` ones
+ * @throws ExpectedError unless the table's answer is that such files are new deliveries
+ */
+export const refuseMovedCorrections = (
+  work: Work,
+  recipe: Recipe,
+  { files, fresh }: { readonly files: readonly SourceFile[]; readonly fresh: readonly SourceFile[] },
+  replaceBy: readonly string[],
+): void => {
+  const { request, target } = work;
+  const isFileName = (column: string): boolean => columnIn(recipe, column)?.from === 'file';
+  if (!replaceBy.some(isFileName) || request.changedFiles === 'delivery') {
+    return;
+  }
+
+  const loadedPaths = new Set(target.loaded.map(({ name }) => name));
+  const byUnmarkedPath = new Map(target.loaded.map((old) => [inUnmarkedFolders(old.name), old]));
+  const namesakeOf = namesakesElsewhere(work, files);
+
+  for (const file of fresh.filter(({ name }) => !loadedPaths.has(recordedName(name)))) {
+    const namesake = byUnmarkedPath.get(inUnmarkedFolders(recordedName(file.name))) ?? namesakeOf(file);
+    if (!namesake) {
+      continue;
+    }
+
+    const values = fileValues(recipe, file);
+    const columns = Object.keys(values).filter((column) => !isFileName(column));
+    const earlierValues = loadedValues(recipe, namesake, request.constants);
+    if (valuesKey(recipe, columns, values) === valuesKey(recipe, columns, earlierValues)) {
+      throw new ExpectedError(
+        `${file.name} has the name of the loaded ${namesake.name}, so nothing was loaded. If it replaces the earlier rows, move it to ${namesake.name} and load it from there. If it adds rows, pass --changed-files delivery, which the table remembers`,
+        1,
       );
     }
   }

@@ -69,6 +69,29 @@ it("replaces by a constant or the file's name, also where an earlier release rec
   }
 });
 
+it("replacing by the file's name stops for a loaded name in another folder, unless the folders are periods", async () => {
+  const byFile = async (path: string, n: number, ...args: string[]) =>
+    t.load(await put(`pastas/${path}`, n), 'r.pastas', '--origin', '--replace-by', 'source_file', ...args);
+  await byFile('2027-01/vendas.csv', 1);
+  expect((await byFile('2027-02/vendas.csv', 2)).notices).toEqual([]);
+
+  await expect(byFile('email/vendas.csv', 3)).rejects.toThrow(/move it to .*2027-02.vendas\.csv/);
+  await expect(byFile('email/vendas.csv', 3, '--force')).rejects.toThrow('has the name of the loaded');
+  await rm(join(t.folder, 'pastas/email'), { recursive: true });
+
+  await put('pastas/2027-01/corrigido/vendas.csv', 4);
+  await expect(t.load(join(t.folder, 'pastas/**/*.csv'), 'r.pastas')).rejects.toThrow(
+    /move it to .*2027-01.vendas\.csv/,
+  );
+  await rm(join(t.folder, 'pastas/2027-01/corrigido'), { recursive: true });
+  await byFile('2027-01/vendas.csv', 4);
+  expect(await amounts('pastas')).toEqual([2, 4]);
+
+  await byFile('sul/vendas.csv', 5, '--changed-files', 'delivery');
+  await byFile('norte/vendas.csv', 6);
+  expect(await amounts('pastas')).toEqual([2, 4, 5, 6]);
+});
+
 it('refuses to correct a file whose rows were loaded without the column', async () => {
   await t.load(await put('antes/mov_20261227.csv', 1), 'r.antes');
   await put('antes/mov_20261228.csv', 2);
