@@ -54,7 +54,7 @@ const pipelines = [
     'gold',
   ],
   ...['changed-source.ts', 'built-in-use.ts', 'dropping.ts', 'renaming.ts'],
-  ...['worker-folder.ts', 'monitoring', 'due-runs.ts', 'load-window.ts', 'run.ts'],
+  ...['worker-folder.ts', 'monitoring', 'due-runs.ts', 'load-window.ts', 'unlogged-changes.ts', 'run.ts'],
   ...['plan.ts', 'rollback.ts', 'lineage', 'dependencies.ts', 'earlier-tables.ts', 'jobs.ts', 'commands'],
 ];
 
