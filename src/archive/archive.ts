@@ -16,6 +16,7 @@ export { isClient } from './erasure/client-id.ts';
 export { copyPurger } from './erasure/copies.ts';
 export { ambiguousText, hasRemainingData, otherCopiesText } from './erasure/outcome.ts';
 export { changeArea } from './erasure/retention.ts';
+export { checkReplicas } from './erasure/unlisted-replicas.ts';
 export {
   type IdKind,
   type IdKinds,

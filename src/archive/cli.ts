@@ -2,7 +2,6 @@ import type { Command } from 'commander';
 import type { CliContext, RegisterCommands } from '../platform/cli/context.ts';
 import { effect } from '../platform/cli/effects.ts';
 import { alwaysJsonOption, jsonOption } from '../platform/cli/json-option.ts';
-import { repeatedListOption } from '../platform/cli/list-option.ts';
 import { integerOption, nonNegativeOption, positiveOption } from '../platform/cli/numbers.ts';
 import { parseConfig } from '../platform/config.ts';
 import type { ArchivePorts } from './commands/erasure.ts';
@@ -191,11 +190,6 @@ const addMaintenance = (archive: Command, context: CliContext, ports: ArchivePor
       '--remove <count>',
       'remove those under no legal hold, if they are no more than this',
       integerOption(0),
-    )
-    .option(
-      '--checked-holds <ids>',
-      'holds on people or companies whose orders under a client id you have held too',
-      repeatedListOption,
     )
     .option(...jsonOption)
     .action(async (options) =>

@@ -1,6 +1,6 @@
 // @module-tag slow
 
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { cpfOfPerson } from '../../sandbox/natural-persons.ts';
 import { type OrdersStandIn, startOrdersTable } from '../../sandbox/orders-table.ts';
 import { endRetention, order } from '../../test/archive/test-archive.ts';
@@ -8,6 +8,7 @@ import { runCommand } from '../../test/services/builders/command-line.ts';
 import { type Desk, openDesk, orderOf } from '../../test/services/builders/desk.ts';
 import { registerWith } from '../archive/cli.ts';
 import { orderStore } from '../orders/store/archived.ts';
+import { readHolds } from '../platform/privacy/holds.ts';
 import { register } from './cli.ts';
 import { registerHold } from './privacy.ts';
 
@@ -135,41 +136,90 @@ describe('lastro erase for archived orders', () => {
     expect((await erase(cpf, '--client', 'cli_7')).stdout).toContain('archive: 1 order erased');
   });
 
-  it.each([
+  describe.each([
     ['person', '52998224725'],
     ['company', '11222333000181'],
-  ])(
-    '`archive expired` keeps the orders of client ids until the hold on a %s is checked',
-    async (kind, held) => {
-      const commands = registerWith({ orderStore, issuedReports: async () => [] });
-      const expire = (...flags) =>
-        run(commands, ['archive', 'expired', '--area', kind, '--remove', '9', ...flags]);
-      const ofClient = (id, client) =>
-        order(`${id}_${kind}`, {
-          area_id: { S: kind },
-          cliente_requisitante_id: { S: client },
-          participantes: { L: [] },
-        });
+  ])('a hold on a %s whose orders have only a client id', (kind, held) => {
+    const commands = registerWith({ orderStore, issuedReports: async () => [] });
+    const hold = (...args: string[]) => run(registerHold, ['hold', held, ...args]);
+    const ofParties = (id: string, requester: string, ...participants: string[]) =>
+      order(`${id}_${kind}`, {
+        area_id: { S: kind },
+        cliente_requisitante_id: { S: requester },
+        participantes: { L: participants.map((each) => ({ M: { cliente_participante_id: { S: each } } })) },
+      });
 
-      await endRetention(desk.db, kind);
-      await dynamo.load([ofClient('coded', 'cli_8')]);
-      await archive(ofClient('stranger', '11144477735'));
-      const [hold] =
-        /hld_\w+/.exec((await run(registerHold, ['hold', held, '--reason', 'Processo 2'])).stdout) ?? [];
+    beforeAll(() => endRetention(desk.db, kind));
+    beforeEach(() => hold('--reason', 'Processo 2').then(() => undefined));
+    afterEach(() => hold('--release'));
 
-      const stopped = await expire();
-      expect(stopped.stdout).toContain('removed 1 order');
-      expect(stopped).toMatchObject({
-        stdout: expect.stringContaining(`--checked-holds ${hold}`),
+    it('`archive erase` waits for the client id, and then keeps only the orders that have it', async () => {
+      const eraseClient = (client: string) =>
+        run(commands, ['archive', 'erase', '--client', client, '--reference', 'LGPD-2']);
+      await dynamo.load([ofParties('held', `held_${kind}`)]);
+      await archive(ofParties('other', `other_${kind}`));
+
+      expect(await eraseClient(`held_${kind}`)).toMatchObject({
+        stdout: expect.stringMatching(/lastro hold hld_\w+ --client ID.*nothing was erased/s),
         exitCode: 1,
       });
 
-      const checked = await expire('--checked-holds', hold);
-      expect(checked.stdout).toMatch(new RegExp(`^coded_${kind} .*removed 1 order`, 's'));
-      expect(checked.exitCode).toBe(0);
-      await run(registerHold, ['hold', held, '--release']);
-    },
-  );
+      expect((await hold('--client', `held_${kind}`)).stdout).toContain(`held_${kind} (1 archived order)`);
+      expect((await eraseClient(`held_${kind}`)).stdout).toMatch(/Processo 2.*nothing was erased/s);
+      expect((await eraseClient(`other_${kind}`)).stdout).toContain('1 order erased');
+      await expect(hold('--without-client')).rejects.toThrow('keeps them until it is lifted');
+    });
+
+    it("`lastro erase` waits only with the orders that have somebody else's client id", async () => {
+      const [cpf, client] = [cpfOfPerson('somebody'), `own_${kind}`];
+      await dynamo.load([ofParties('alone', client)]);
+      await archive(ofParties('shared', client, 'cli_9'));
+
+      const { stdout, exitCode } = await erase(cpf, '--client', client);
+      expect(stdout).toContain('archive: 1 order erased');
+      expect(stdout).toMatch(new RegExp(`to do:\\n  archive: not erased in shared_${kind}: .* --client ID`));
+      expect(exitCode).toBe(1);
+
+      await hold('--client', 'cli_9');
+      expect(await erase(cpf, '--client', client)).toMatchObject({
+        stdout: expect.stringMatching(new RegExp(`archived order shared_${kind}.*Processo 2`)),
+        exitCode: 0,
+      });
+    });
+
+    it('`archive expired` keeps the orders of client ids until the hold is known to have none', async () => {
+      const expire = () => run(commands, ['archive', 'expired', '--area', kind, '--remove', '9']);
+      await dynamo.load([ofParties('coded', 'cli_8')]);
+      await archive(ofParties('stranger', '11144477735'));
+
+      expect(await expire()).toMatchObject({
+        stdout: expect.stringMatching(/--without-client.*removed 1 order/s),
+        exitCode: 1,
+      });
+
+      await hold('--without-client');
+      expect(await expire()).toMatchObject({
+        stdout: expect.stringMatching(new RegExp(`coded_${kind} .*removed \\d order`, 's')),
+        exitCode: 0,
+      });
+    });
+  });
+
+  it('a second hold on a person takes their client ids, which are forgotten with the holds', async () => {
+    const hold = (...args: string[]) => run(registerHold, ['hold', ...args]);
+    await expect(hold('52998224725', '--client', 'cli_1')).rejects.toThrow('under no legal hold');
+    await expect(hold('CRD01', '--client', 'cli_1', '--reason', 'P')).rejects.toThrow('a CPF or CNPJ');
+
+    await hold('52998224725', '--client', 'cli_1', '--reason', 'Processo 3');
+    await hold('52998224725', '--reason', 'Processo 4');
+    const holds = await readHolds(desk.db);
+    expect(holds.map(({ clientIds }) => clientIds)).toEqual([['cli_1'], ['cli_1']]);
+
+    for (const { id } of holds) {
+      await hold(id, '--release');
+    }
+    expect((await desk.db.query('SELECT FROM legal_holds WHERE client_ids IS NOT NULL')).rowCount).toBe(0);
+  });
 
   it("`lastro erase` lists a mention of the person's CPF that remains in somebody else's order, and exits with 1", async () => {
     const cpf = cpfOfPerson('wife');

@@ -167,6 +167,7 @@ export const leftoversOf = ({
   mandates,
   columns: { found: database, wereMembersSearched },
   store,
+  replicas,
   lake,
   publications,
 }: Searched): Leftovers => {
@@ -228,6 +229,7 @@ export const leftoversOf = ({
         rows: null,
         why: `Retention: ${retention}`,
       })),
+      ...(replicas ? [{ place: 'store replicas', rows: null, why: replicas, needsAction: true }] : []),
       ...keptFiles.map((why) => ({ place: documentsPlace, rows: null, why })),
       ...(wereMembersSearched ? [] : [unsearchedMembers]),
     ],

@@ -12,7 +12,7 @@
     retention: Sem prazo; o CPF de uma guarda legal, até o fim dela
   tables:
     legal_holds:
-      kept: subject placed_by
+      kept: subject client_ids placed_by
       redacted: reason
       busy: released_at IS NULL
       plain: hold_id kind person_ids archived_orders

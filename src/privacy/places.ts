@@ -1,4 +1,4 @@
-import { copyPurger, eraseArchived, loadOrderDetails } from '../archive/archive.ts';
+import { checkReplicas, copyPurger, eraseArchived, loadOrderDetails } from '../archive/archive.ts';
 import { searchMembers } from '../consorcio/consorcio.ts';
 import {
   builtInTables,
@@ -245,6 +245,12 @@ const store = {
   },
 } satisfies PlaceIn<'rest'>;
 
+/** The bucket's replicas, which have the same data as the store. Erasing returns what to do if one was not reached. */
+const replicas = {
+  find: async () => ({}),
+  erase: ({ config }) => checkReplicas(config),
+} satisfies PlaceIn<'rest'>;
+
 /**
  * Every column of the personal data catalogue, and the consórcio database, which Lastro only reads. Erasing
  * returns the columns that still mention the person.
@@ -283,5 +289,5 @@ export const places = {
   // Only after the erasure is in the recovery journal, so that a restore cannot partly undo it.
   lake: { lake },
   // A restore does not bring these back, so they are not replayed.
-  rest: { publications, store, columns },
+  rest: { publications, store, replicas, columns },
 } satisfies { [Stage in keyof StageInputs]: Record<string, PlaceIn<Stage>> };

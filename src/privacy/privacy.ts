@@ -68,7 +68,9 @@ export const registerRecord = (access: Command, context: CliContext): void => {
 
 /** Adds `lastro hold`. */
 export const registerHold = (program: Command, context: CliContext): void => {
-  effect(program.command('hold'), 'writes', { onlyWith: ['reason', 'release', 'narrow'] })
+  effect(program.command('hold'), 'writes', {
+    onlyWith: ['reason', 'release', 'narrow', 'client', 'withoutClient'],
+  })
     .description('place, list or lift legal holds, which keep records from erasure and retention')
     .argument('[id]', "an order's id, a contract number, a CNPJ, a CPF, an area's id, or the id of a hold")
     .option('--reason <text>', 'place a hold, with this reason')
@@ -77,6 +79,21 @@ export const registerHold = (program: Command, context: CliContext): void => {
       new Option('--narrow', "limit a broad hold on an area to the area's own records").conflicts([
         'reason',
         'release',
+      ]),
+    )
+    .addOption(
+      new Option(
+        '--client <id>',
+        'a client id by which archived orders name the held person or company; repeatable',
+      )
+        .argParser((id: string, earlier: string[] = []) => [...earlier, id.trim()])
+        .conflicts(['release', 'narrow']),
+    )
+    .addOption(
+      new Option('--without-client', 'state that the held person or company has no client id').conflicts([
+        'client',
+        'release',
+        'narrow',
       ]),
     )
     .addOption(
@@ -93,6 +110,7 @@ export const registerHold = (program: Command, context: CliContext): void => {
       `
 Examples:
   lastro hold 11.444.777/0001-61 --reason "Processo 123"
+  lastro hold 529.982.247-25 --client cli_123 --reason "Processo 789"
   lastro hold CCB-77 --reason "Processo 456"
   lastro hold
   lastro hold 11.444.777/0001-61 --release`,

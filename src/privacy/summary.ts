@@ -61,7 +61,16 @@ function* inArchive(erasure: Erasure): Generator<Entry> {
     yield ['erased', 'archive', `${counted(erased, 'order')} erased, ${anonymised} anonymised`];
   }
 
-  for (const { orderId, areaId, ground, until } of [...retained, ...retainedMentions]) {
+  const { undecided = [], kept = [] } = Object.groupBy(
+    [...retained, ...retainedMentions],
+    ({ possibleHolds }) => (possibleHolds ? 'undecided' : 'kept'),
+  );
+  const undecidedIds = new Set(undecided.map(({ orderId }) => orderId));
+  if (undecided[0]) {
+    yield ['toDo', 'archive', `not erased in ${[...undecidedIds].join(', ')}: ${undecided[0].ground}`];
+  }
+
+  for (const { orderId, areaId, ground, until } of kept) {
     const reason = ground + untilText(until) + holdsText(erasure, 'archive', orderId);
     yield ['kept', `archived order ${orderId} (${areaId})`, reason];
   }
@@ -69,7 +78,14 @@ function* inArchive(erasure: Erasure): Generator<Entry> {
   if (ambiguous.length > 0) yield ['toDo', 'archive', ambiguousText(ambiguous)];
 
   for (const { place, id, ground } of keptRecords(erasure, [])) {
-    if (place !== 'archive' || ground !== 'pending' || id === null || ambiguous.includes(id)) continue;
+    if (
+      place !== 'archive' ||
+      ground !== 'pending' ||
+      id === null ||
+      ambiguous.includes(id) ||
+      undecidedIds.has(id)
+    )
+      continue;
 
     yield refs.includes(id)
       ? ['toDo', 'archive', `the branch or tag ${id} keeps older snapshots; drop it and erase again`]
@@ -89,6 +105,8 @@ function* inDynamoDb(erasure: Erasure): Generator<Entry> {
 
     if (error) {
       yield ['toDo', place, `it may also have ${ids}; erase again once it can be read: ${error}`];
+    } else if (kept?.possibleHolds) {
+      yield ['toDo', place, `the order service must keep ${ids} while a legal hold may cover them`];
     } else if (kept) {
       const reason =
         kept.holds.length > 0 ? 'under the legal hold' : `for the retention period${untilText(kept.until)}`;

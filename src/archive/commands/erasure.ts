@@ -9,6 +9,8 @@ import { type Erased, erase } from '../erasure/erase.ts';
 import type { Subject } from '../erasure/find-subject.ts';
 import { ambiguousText, otherCopiesText } from '../erasure/outcome.ts';
 import { type Identifier, parseIdentifier } from '../erasure/pii-scan.ts';
+import { purgeEarlierErasures } from '../erasure/purge.ts';
+import { checkReplicas } from '../erasure/unlisted-replicas.ts';
 import { archiveStatus } from '../run/status.ts';
 import { type Bucket, lifecycleRules, openBucket } from '../table/bucket-lifecycle.ts';
 import { archivedOrdersTable } from '../table/schema.ts';
@@ -52,10 +54,14 @@ export const eraseCommand = async (
 ): Promise<void> => {
   const erased = await eraseArchived(context, options, issuedReports);
   if (!erased) throw new ExpectedError('nothing was archived yet', 1);
-  await writeOutput(context, options.json, erased, erasedText(erased));
 
-  const isUnchecked = erased.copies.some(({ error }) => error !== undefined);
-  if (isUnchecked || erased.retained.length + erased.ambiguous.length + erased.refs.length > 0)
+  const replicas = await checkReplicas(context.config());
+  const lines = [erasedText(erased), ...(replicas ? [`to do: ${replicas}`] : [])];
+  await writeOutput(context, options.json, { ...erased, replicas }, lines.join('\n'));
+
+  const isUnchecked = replicas !== undefined || erased.copies.some(({ error }) => error !== undefined);
+  const isUndecided = erased.retainedMentions.some(({ possibleHolds }) => possibleHolds);
+  if (isUnchecked || isUndecided || erased.retained.length + erased.ambiguous.length + erased.refs.length > 0)
     context.setExitCode(1);
 };
 
@@ -71,7 +77,7 @@ export const eraseArchived = (
     if (reference === undefined)
       throw new ExpectedError('expected --reference: the number in your register of data subject requests');
     if (!(await findTable(archive.lake, archivedOrdersTable))) return null;
-    return erase(
+    const erased = await erase(
       {
         ...archive,
         table: archive.request.table,
@@ -89,7 +95,19 @@ export const eraseArchived = (
         isPartial: options.isPartial,
       },
     );
+
+    if (options.isPartial && !dryRun && erased.erasureId === null) {
+      await purgeReplicas(archive);
+    }
+    return erased;
   });
+
+/** Lets a command that had nothing left to erase still reach a newly listed replica. */
+export const purgeReplicas = async ({ config, lake, pool }: OpenedArchive): Promise<void> => {
+  if (config.OBJECT_STORE_REPLICAS?.length) {
+    await purgeEarlierErasures(lake, pool, copyPurger(config, lake.store));
+  }
+};
 
 const openOwnBucket = ({ lake, config }: OpenedArchive): Bucket =>
   openBucket(lake.store.url, { region: config.AWS_REGION, endpoint: config.AWS_ENDPOINT_URL });
@@ -100,10 +118,10 @@ const unsearchedText =
 const erasedText = (result: Erased): string => {
   const { erasureId, found, retained, reports, refs } = result;
   const lines = [`${plainCount(found.length, 'order')} found`];
-  for (const { orderId, areaId, ground, until } of retained.slice(0, 20))
-    lines.push(
-      `  ${orderId} (${areaId}) is kept ${until === null ? 'during the hold' : `until ${until}`}: ${ground}`,
-    );
+  for (const { orderId, areaId, ground, until, possibleHolds } of retained.slice(0, 20)) {
+    const undated = possibleHolds ? 'for now' : 'during the hold';
+    lines.push(`  ${orderId} (${areaId}) is kept ${until === null ? undated : `until ${until}`}: ${ground}`);
+  }
   if (retained.length > 0)
     lines.push(`refused: ${plainCount(retained.length, 'order')} must be kept; nothing was erased`);
   if (result.ambiguous.length > 0) lines.push(`to do: ${ambiguousText(result.ambiguous)}`);
@@ -112,6 +130,8 @@ const erasedText = (result: Erased): string => {
       `${erasureId}: ${plainCount(result.erased, 'order')} erased, ${result.anonymised} anonymised, ${plainCount(result.files, 'file')} rewritten, ${plainCount(result.snapshots, 'snapshot')} and ${result.versions} object versions removed`,
     );
   lines.push(...otherCopiesText(result));
+  const undecided = result.retainedMentions.find(({ possibleHolds }) => possibleHolds);
+  if (undecided) lines.push(`to do, for the kept mentions: ${undecided.ground}`);
   if (found.length + result.mentions.length > 0) lines.push(unsearchedText);
   if (refs.length > 0)
     lines.push(`branches or tags keep older snapshots; drop them and erase again: ${refs.join(', ')}`);

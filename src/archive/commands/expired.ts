@@ -3,17 +3,17 @@ import { type CliContext, writeOutput } from '../../platform/cli/context.ts';
 import { requireCurrentDatabase } from '../../platform/journal/state.ts';
 import { readHolds } from '../../platform/privacy/holds.ts';
 import { counted } from '../../shared/wording/counted.ts';
-import { readDocument } from '../../shared/written/document.ts';
 import { type OpenedArchive, withArchive } from '../dependencies.ts';
 import { addMonths } from '../eligibility.ts';
-import { anonymousId } from '../erasure/anonymise.ts';
 import { holdsOnRow, updatedAtOf } from '../erasure/find-subject.ts';
+import { openPossibleHolds } from '../erasure/held-clients.ts';
+import { possibleHoldsText } from '../erasure/retention.ts';
+import { checkReplicas } from '../erasure/unlisted-replicas.ts';
 import { itemOf } from '../items/row-codec.ts';
 import { listAreas } from '../journal/area-rules.ts';
 import { liveRowsOfFile } from '../table/deleted-rows.ts';
-import type { ArchivedRow } from '../table/parquet-reader.ts';
 import { archivedOrdersTable } from '../table/schema.ts';
-import { type ArchivePorts, eraseArchived } from './erasure.ts';
+import { type ArchivePorts, eraseArchived, purgeReplicas } from './erasure.ts';
 
 /** An archived order whose period has ended. It stays if it has `holds` or `possibleHolds`. */
 type ExpiredOrder = {
@@ -25,24 +25,11 @@ type ExpiredOrder = {
   possibleHolds: string[];
 };
 
-type Selection = { area?: string | undefined; checkedHolds?: readonly string[] | undefined };
-
-/** Whether a party has an id of the order service's own, which Lastro cannot compare with a CPF or CNPJ. */
-const hasClientId = (row: ArchivedRow): boolean =>
-  [row.cliente_requisitante_id, ...(row.cliente_participante_id ?? [])].some(
-    (id) => id !== anonymousId && readDocument(id) === undefined,
-  );
-
 /** Lists the archived DynamoDB orders whose every version is past its area's period. An area without one has none. */
-const findExpired = async (
-  { pool, lake, clock }: OpenedArchive,
-  { area, checkedHolds = [] }: Selection,
-): Promise<ExpiredOrder[]> => {
+const findExpired = async ({ pool, lake, clock }: OpenedArchive, area?: string): Promise<ExpiredOrder[]> => {
   const table = await findTable(lake, archivedOrdersTable);
   const [holds, now] = [await readHolds(pool), clock()];
-  const unchecked = holds
-    .filter(({ id, kind }) => (kind === 'person' || kind === 'company') && !checkedHolds.includes(id))
-    .map(({ id }) => id);
+  const possibleHoldsOn = await openPossibleHolds({ lake, table }, holds);
 
   const expired = new Map<string, ExpiredOrder>();
   const retained = new Set<string>();
@@ -72,7 +59,9 @@ const findExpired = async (
             areaId,
             endedOn: end.toISOString().slice(0, 10),
             holds: [...new Set(ids)],
-            possibleHolds: hasClientId(row) ? unchecked : (expired.get(orderId)?.possibleHolds ?? []),
+            possibleHolds: [
+              ...new Set([...(expired.get(orderId)?.possibleHolds ?? []), ...possibleHoldsOn(row)]),
+            ],
           });
         }
   }
@@ -92,21 +81,18 @@ const doubtText = (orders: readonly ExpiredOrder[]): string[] => {
     return [];
   }
 
-  return [
-    `kept ${counted(orders.length, 'order')} with a client id that may be a held person's or company's`,
-    `Find their orders with "lastro report new client-orders --param clientId=ID", and hold each with "lastro hold ORDER". Then add --checked-holds ${first.possibleHolds.join(',')}`,
-  ];
+  return [`kept ${counted(orders.length, 'order')}: ${possibleHoldsText(first.possibleHolds)}`];
 };
 
 /** Implements `lastro archive expired`. `remove` is the most orders that the operator agrees to remove. */
 export const expiredCommand = async (
   context: CliContext,
-  { remove, json, ...selection }: Selection & { remove?: number; json?: boolean },
+  { area, remove, json }: { area?: string; remove?: number; json?: boolean },
   issuedReports: ArchivePorts['issuedReports'],
 ): Promise<void> => {
   const orders = await withArchive(context, async (archive) => {
     await requireCurrentDatabase(archive.journal);
-    return findExpired(archive, selection);
+    return findExpired(archive, area);
   });
   const unheld = orders.filter(({ holds }) => holds.length === 0);
   const doubtful = unheld.filter(({ possibleHolds }) => possibleHolds.length > 0);
@@ -127,12 +113,18 @@ export const expiredCommand = async (
     stillLive.push(...(erased?.live ?? []).filter((orderId) => !retained.has(orderId)));
   }
 
+  if (isAgreed && due.length === 0) {
+    await withArchive(context, purgeReplicas);
+  }
+
+  const replicas = isAgreed ? await checkReplicas(context.config()) : undefined;
   const lines = [
     ...orders.slice(0, maxListed).map(orderText),
     ...(orders.length > maxListed ? [`and ${orders.length - maxListed} more; see --json`] : []),
     `${counted(orders.length, 'archived order')} past the period, ${orders.length - unheld.length} under a legal hold`,
     ...doubtText(doubtful),
     ...(isAgreed ? [`removed ${counted(removed, 'order')}`] : []),
+    ...(replicas ? [`to do: ${replicas}`] : []),
     ...(stillLive.length > 0
       ? [`also in DynamoDB, where the order service must erase them: ${stillLive.join(', ')}`]
       : []),
@@ -140,6 +132,6 @@ export const expiredCommand = async (
       ? [`Nothing was removed. To remove them for good, add --remove ${due.length}`]
       : []),
   ];
-  await writeOutput(context, json, { orders, removed, live: stillLive }, lines.join('\n'));
-  if (remove !== undefined && (!isAgreed || doubtful.length > 0)) context.setExitCode(1);
+  await writeOutput(context, json, { orders, removed, live: stillLive, replicas }, lines.join('\n'));
+  if (remove !== undefined && (!isAgreed || doubtful.length > 0 || replicas)) context.setExitCode(1);
 };

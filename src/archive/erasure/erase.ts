@@ -103,7 +103,7 @@ export const erase = (deps: EraseDeps, request: EraseRequest) =>
       live: readonly OrderVersion[],
     ): ((order: { orderId: string }) => Retained | null) => {
       const grounds = retainedOrders(
-        { rules, areas, holdsOf: search.holdsOf },
+        { rules, areas, holdsOf: search.holdsOf, possibleHolds: search.possibleHolds },
         [...search.versions, ...live],
         now,
       );

@@ -12,6 +12,7 @@ import type { ArchivedRow } from '../table/parquet-reader.ts';
 import { rowsOfFile } from '../table/reader.ts';
 import { anonymousId, hasRemains } from './anonymise.ts';
 import { isClient } from './client-id.ts';
+import { holdsClient, openPossibleHolds } from './held-clients.ts';
 import { namesIn } from './names.ts';
 import { type Identifier, identifiersOf, type Mention, openFinder } from './pii-scan.ts';
 import { isAbandoned } from './retention.ts';
@@ -52,17 +53,18 @@ const isNamed = (subject: { readonly orderIds: readonly string[] }, orderId: str
 };
 
 /** The legal holds that cover an archived order. */
-export const holdsOnRow = (holds: readonly Hold[], row: ArchivedRow): Hold[] =>
-  holdsOn(holds, {
+export const holdsOnRow = (holds: readonly Hold[], row: ArchivedRow): Hold[] => {
+  const parties = [row.cliente_requisitante_id, ...(row.cliente_participante_id ?? [])];
+  const direct = holdsOn(holds, {
     orderId: row.ordem_id,
     areaId: row.area_id,
     contractId: row.contrato_id,
-    clients: [row.cliente_requisitante_id, ...(row.cliente_participante_id ?? [])].flatMap((id) => [
-      id,
-      ...possibleDocuments(id),
-    ]),
+    clients: parties.flatMap((id) => [id, ...possibleDocuments(id)]),
     text: () => Object.values(row).join('\n'),
   });
+
+  return holds.filter((hold) => direct.includes(hold) || holdsClient(hold, parties));
+};
 
 /** The time from which an archived order's retention period counts. */
 export const updatedAtOf = (row: ArchivedRow, item: Item): Date =>
@@ -186,17 +188,25 @@ export const findSubject = async (
   const inForce = await readHolds(pool);
   /** The legal holds on the orders that were found, by order id. */
   const holds = new Map<string, Hold[]>();
-  // A hold on the person also covers the orders that have only their client id or e-mail address.
-  const own = inForce.filter(
-    ({ kind, subject: cpf }) => kind === 'person' && known.some(({ value }) => value === cpf),
-  );
-  const noteHolds = (row: ArchivedRow): void => {
-    holds.set(row.ordem_id, [...new Set([...(holds.get(row.ordem_id) ?? own), ...holdsOnRow(inForce, row)])]);
-  };
-  const orders: FoundOrder[] = [];
   // A person who has a customer code may still take part in orders by their CPF.
   const clientId = 'clientId' in subject ? subject.clientId : undefined;
   const cpf = known.find(({ kind }) => kind === 'cpf')?.value;
+  // A hold on the person also covers the orders that have only their client id or e-mail address.
+  const own = inForce.filter(
+    (hold) =>
+      (hold.kind === 'person' && known.some(({ value }) => value === hold.subject)) ||
+      (clientId !== undefined && holdsClient(hold, [clientId])),
+  );
+  const possibleHoldsOn = await openPossibleHolds({ lake, table }, inForce, cpf && clientId);
+  /** The holds that may cover the orders that were found, by order id. */
+  const possibleHolds = new Map<string, readonly string[]>();
+  const noteHolds = (row: ArchivedRow): void => {
+    holds.set(row.ordem_id, [...new Set([...(holds.get(row.ordem_id) ?? own), ...holdsOnRow(inForce, row)])]);
+    if (!possibleHolds.get(row.ordem_id)?.length) {
+      possibleHolds.set(row.ordem_id, possibleHoldsOn(row));
+    }
+  };
+  const orders: FoundOrder[] = [];
   const subjectIds = await openSubjectIds(lake, table, readDocument(clientId ?? '') ?? cpf ?? clientId);
   const identifiers: Identifier[] = [...known, ...subjectIds.identifiers];
   const names = new Set<string>();
@@ -262,5 +272,16 @@ export const findSubject = async (
       ...inForce.filter((hold) => hold.kind === 'order' && hold.subject === orderId),
     ];
 
-  return { orders, mentioned, incomplete, ambiguous, subjectIds, ...versions, finder, files, holdsOf };
+  return {
+    orders,
+    mentioned,
+    incomplete,
+    ambiguous,
+    subjectIds,
+    ...versions,
+    finder,
+    files,
+    holdsOf,
+    possibleHolds,
+  };
 };

@@ -14,8 +14,8 @@ export type LiveCopy = OrderInTable & {
   readonly error?: string;
   /** Absent if the table needs a mapping that the settings do not name. */
   readonly version?: OrderVersion & OrderIdentity;
-  /** Set if a retention period or legal holds forbid erasing the copy. */
-  readonly kept?: { readonly until: string | null; readonly holds: readonly string[] };
+  /** Set if a retention period, legal holds or possible holds forbid erasing the copy. */
+  readonly kept?: Pick<Retained, 'until' | 'possibleHolds'> & { readonly holds: readonly string[] };
 };
 
 /** Marks the copies that must stay, on the same grounds as archived orders. */
@@ -28,7 +28,8 @@ export const markKeptCopies = (
     const ground = groundOf(copy);
     const until = ground?.until ?? null;
     const holds = holdsOf(copy.orderId).map(({ id }) => id);
-    return ground || holds.length > 0 ? { ...copy, kept: { until, holds } } : copy;
+    const doubt = ground?.possibleHolds && { possibleHolds: ground.possibleHolds };
+    return ground || holds.length > 0 ? { ...copy, kept: { until, holds, ...doubt } } : copy;
   });
 
 /** What a batch records of its table's key. It has a `version` only if the items have keys of their own. */

@@ -11,6 +11,7 @@ const idsOf = (copies: readonly LiveCopy[]): string => copies.map(({ orderId }) 
 
 const dutyOf = ({ kept }: LiveCopy): string => {
   if (!kept) return 'erase them';
+  if (kept.possibleHolds) return 'keep them while a legal hold may cover them';
   return kept.holds.length > 0 ? 'keep them under the legal hold' : 'keep them for the retention period';
 };
 

@@ -28,6 +28,24 @@ export type PurgeDeps = {
   readonly purgeCopies?: PurgeCopies | undefined;
 };
 
+/** @param folder the folder of the archive's table */
+const archiveFolders = (folder: string): string[] => [
+  folder,
+  receiptsFolder,
+  folderPrefixOf(orderLookupTable),
+];
+
+/** Deletes what earlier erasures left in a replica that has been listed in the settings since. */
+export const purgeEarlierErasures = async (lake: Lake, db: Db, purgeCopies: PurgeCopies): Promise<void> => {
+  const { rowCount } = await db.query('SELECT FROM archive_erasures LIMIT 1');
+  if (rowCount === 0) {
+    return;
+  }
+
+  const { folder } = await listUnreferenced(lake, archivedOrdersTable);
+  await purgeCopies(archiveFolders(folder));
+};
+
 /** Maximum time from writing a commit's first Iceberg manifest to completing the commit. */
 const commitMs = 6 * 3_600_000;
 
@@ -88,7 +106,7 @@ export const finishErasures = async (
   );
   await updateStoredReceipts(tools);
   await rebuildLookup(tools);
-  const versions = (await purgeCopies?.([folder, receiptsFolder, folderPrefixOf(orderLookupTable)])) ?? 0;
+  const versions = (await purgeCopies?.(archiveFolders(folder))) ?? 0;
   await pool.query('UPDATE archive_erasures SET finished_at = clock_timestamp() WHERE finished_at IS NULL');
   await publishJournal(journal);
   return { snapshots: expired.snapshots, versions };

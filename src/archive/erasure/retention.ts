@@ -18,7 +18,7 @@ export const retentionLegalBasis =
 
 /**
  * Why an order may not be erased yet. `until` is the first day on which it may be, or null under a legal
- * hold.
+ * hold or a possible one.
  */
 export type Retained = {
   readonly orderId: string;
@@ -27,6 +27,15 @@ export type Retained = {
   readonly until: string | null;
   /** The ids of the legal holds on the order. */
   readonly holds?: readonly string[];
+  /** The ids of the holds that may cover a party's client id. Set only if nothing else keeps the order. */
+  readonly possibleHolds?: readonly string[];
+};
+
+/** Says what settles whether these holds cover the orders that name a party only by a client id. */
+export const possibleHoldsText = (holdIds: readonly string[]): string => {
+  const [first, ...others] = holdIds;
+  const rest = others.length > 0 ? ` Do the same for ${others.join(', ')}.` : '';
+  return `a party has only a client id, and may be the person or company under the hold ${first}. Give the hold their client id with \`lastro hold ${first} --client ID\`, or with --without-client if they have none.${rest} Then repeat this command`;
 };
 
 export type OrderVersion = {
@@ -107,18 +116,31 @@ type Grounds = {
   readonly rules: ReadonlyMap<string, AreaRules>;
   readonly areas: readonly AreaRetention[];
   readonly holdsOf: (orderId: string) => readonly Hold[];
+  readonly possibleHolds: ReadonlyMap<string, readonly string[]>;
 };
+
+const possiblyHeld = (
+  { orderId, areaId }: OrderVersion,
+  possibleHolds: readonly string[] = [],
+): Retained | null =>
+  possibleHolds.length > 0
+    ? { orderId, areaId, ground: possibleHoldsText(possibleHolds), until: null, possibleHolds }
+    : null;
 
 /** Returns why each order must be retained, by id. It stays with all its versions until the last of their periods ends. */
 export const retainedOrders = (
-  { rules, areas, holdsOf }: Grounds,
+  { rules, areas, holdsOf, possibleHolds }: Grounds,
   versions: readonly OrderVersion[],
   now: Date,
 ): Map<string, Retained> => {
   const grounds = versions.flatMap((version) => {
     const area = areas.find(({ areaId }) => areaId === version.areaId);
     const period = erasurePeriod(rules.get(version.areaId), area, version);
-    return retainedBy({ period, holds: holdsOf(version.orderId) }, version, now) ?? [];
+    return (
+      retainedBy({ period, holds: holdsOf(version.orderId) }, version, now) ??
+      possiblyHeld(version, possibleHolds.get(version.orderId)) ??
+      []
+    );
   });
   const longestLast = grounds.sort((one, other) => (one.until ?? '').localeCompare(other.until ?? ''));
 

@@ -23,22 +23,38 @@ export type Hold = {
    * one are held. The orders themselves are held by their contract number, whenever they arrive.
    */
   readonly orderIds?: readonly string[];
+  /** For a person or a company: their ids in archived orders, besides the document. Absent until somebody states them. */
+  readonly clientIds?: readonly string[];
+};
+
+/** Whether a hold is on a person or a company. */
+export const isOnParty = ({ kind }: { readonly kind: HoldKind | undefined }): boolean =>
+  kind === 'person' || kind === 'company';
+
+type HoldRow = Omit<Hold, 'orderIds' | 'clientIds'> & {
+  orderIds: string[] | null;
+  clientIds: string[] | null;
 };
 
 export const broadHoldScope = 'all mandates, documents and free text, and all lake tables without an area';
 
 /** Returns the holds in force, oldest first. */
 export const readHolds = async (db: Db): Promise<Hold[]> => {
-  const { rows } = await db.query<Omit<Hold, 'orderIds'> & { orderIds: string[] | null }>(
+  const { rows } = await db.query<HoldRow>(
     `SELECT hold_id AS id, kind, subject, reason, placed_by AS by, placed_at AS since,
        hold_id IN (SELECT hold_id FROM broad_holds) AS "isBroad",
        CASE WHEN kind = 'contract' THEN ARRAY(
          SELECT envelope_id COLLATE "default" FROM envelopes WHERE contrato_id = h.subject
          UNION SELECT unnest(archived_orders) FROM legal_holds stored WHERE stored.hold_id = h.hold_id
-         ORDER BY 1) END AS "orderIds"
+         ORDER BY 1) END AS "orderIds",
+       (SELECT client_ids FROM legal_holds stored WHERE stored.hold_id = h.hold_id) AS "clientIds"
      FROM active_holds h ORDER BY placed_at, hold_id`,
   );
-  return rows.map(({ orderIds, ...hold }) => (orderIds ? { ...hold, orderIds } : hold));
+  return rows.map(({ orderIds, clientIds, ...hold }) => ({
+    ...hold,
+    ...(orderIds && { orderIds }),
+    ...(clientIds && { clientIds }),
+  }));
 };
 
 /** The areas under a legal hold, none of whose data may be removed. */
@@ -63,6 +79,8 @@ export type RowHolds = {
   readonly heldKeys?: Readonly<Record<string, string>>;
   /** The codes, such as customer numbers, of the people and companies under a legal hold. */
   readonly heldCodes?: readonly OpenCode[];
+  /** The ids of the holds on people and companies, by each pseudonym or opaque id that the rows may have for them. */
+  readonly heldPseudonyms?: Readonly<Record<string, string>> | undefined;
 };
 
 /** @param cpf the person who is being erased, if any */

@@ -7,7 +7,13 @@ import { type Journal, openJournal } from '../../platform/journal/journal.ts';
 import { DatabaseBehindError, isBehind } from '../../platform/journal/state.ts';
 import { publishOrWarn } from '../../platform/journal/watch.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
-import { broadHoldScope, type Hold, type HoldKind, readHolds } from '../../platform/privacy/holds.ts';
+import {
+  broadHoldScope,
+  type Hold,
+  type HoldKind,
+  isOnParty,
+  readHolds,
+} from '../../platform/privacy/holds.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { maskCpf } from '../../shared/mask.ts';
 import { defineNotice } from '../../shared/notice.ts';
@@ -16,13 +22,15 @@ import { counted } from '../../shared/wording/counted.ts';
 import { readDocument } from '../../shared/written/document.ts';
 import type { Installation } from '../contract.ts';
 import { erasuresLeftBy, type IncompleteErasure } from '../receipt/receipts.ts';
-import { placeHold, releaseHold } from './holds.ts';
+import { addClientIds, placeHold, releaseHold } from './holds.ts';
 import { countOrders, isOnlyContract, type Match, matchOf, ordersOfContract } from './matches.ts';
 
 export type HoldOptions = {
   reason?: string;
   release?: boolean;
   narrow?: boolean;
+  client?: string[];
+  withoutClient?: boolean;
   kind?: 'order' | 'contract' | 'area';
   dryRun?: boolean;
   json?: boolean;
@@ -142,6 +150,31 @@ const place = async (
   await placeHold(journal, { kind, subject, reason, orderIds: archived ?? [] }, { by, at });
 };
 
+/** The client ids that the options state, or undefined if they say nothing about them. */
+const statedClientIds = ({ client, withoutClient }: HoldOptions): string[] | undefined =>
+  withoutClient ? [] : client;
+
+const checkClientIds = (target: Target, clientIds: readonly string[], { reason }: HoldOptions): void => {
+  if (!isOnParty(target)) {
+    throw new ExpectedError('nothing was changed: only a hold on a CPF or CNPJ has client ids');
+  }
+  if (clientIds.includes('')) {
+    throw new ExpectedError('--client: expected an id, as the archived orders have it');
+  }
+  if (reason === undefined && target.holds.length === 0) {
+    throw new ExpectedError(
+      'nothing was changed: it is under no legal hold; add --reason TEXT to place one',
+      1,
+    );
+  }
+  if (clientIds.length === 0 && target.holds.some((hold) => hold.clientIds?.length)) {
+    throw new ExpectedError(
+      'nothing was changed: the hold has client ids, and keeps them until it is lifted',
+      1,
+    );
+  }
+};
+
 const release = async (journal: Journal, { holds }: Target, dryRun = false): Promise<Hold> => {
   const [hold] = holds;
   if (!hold)
@@ -189,11 +222,20 @@ const changeHolds = async (
   const journal = openJournal(site.config, site.db, site.lake.store);
   if (reason !== undefined && options.release)
     throw new ExpectedError('expected --reason or --release, found both');
-  const isChange = reason !== undefined || options.release || options.narrow;
+  const clientIds = statedClientIds(options);
+  if (clientIds) {
+    checkClientIds(target, clientIds, options);
+  }
+
+  const isChange = reason !== undefined || options.release || options.narrow || clientIds !== undefined;
   // If the object store is unavailable, the check is skipped, so that a hold can still be placed.
   if (isChange && (await isBehind(journal).catch(() => false))) throw new DatabaseBehindError();
 
   if (reason !== undefined) await place(site, journal, target, { reason, dryRun });
+  if (clientIds && target.kind && !dryRun) {
+    const actor = { by: `terminal:${localUser()}`, at: new Date() };
+    await addClientIds(journal, { kind: target.kind, subject: target.subject, clientIds }, actor);
+  }
   const released = options.release ? await release(journal, target, dryRun) : null;
   const narrowed = options.narrow ? await narrow(journal, target, dryRun) : null;
   if (isChange && !dryRun) await publishOrWarn(context);
@@ -253,7 +295,7 @@ export const holdCommand = async (
 ): Promise<void> => {
   const [config, db] = [context.config(), await context.postgres()];
   if (id === undefined) {
-    if (options.reason !== undefined || options.release || options.narrow) {
+    if (options.reason !== undefined || options.release || options.narrow || statedClientIds(options)) {
       throw new ExpectedError("expected an order's id, a contract number, a CNPJ, a CPF or an area's id");
     }
     return listHolds(context, options);
@@ -266,11 +308,7 @@ export const holdCommand = async (
 
     // Look up the identifiers, such as customer numbers, of the person or company under legal hold. A failure is only a
     // warning: the hold is already active, and the lookup is repeated whenever a linked table changes.
-    if (
-      options.reason !== undefined &&
-      !options.dryRun &&
-      (target.kind === 'person' || target.kind === 'company')
-    )
+    if (options.reason !== undefined && !options.dryRun && isOnParty(target))
       await withLakeDeps({ config, pool: db, lake }, async (deps) =>
         refreshHeldCodes(deps, await readHolds(db)),
       ).catch((error: unknown) =>

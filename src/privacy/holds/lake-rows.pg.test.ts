@@ -6,8 +6,11 @@ import { dotted, type ErasureDesk, openErasureDesk } from '../../../test/erasure
 import { cnpjNumber, cpfNumber } from '../../../test/services/builders/document-numbers.ts';
 import { commitTable } from '../../lake/iceberg/commit.ts';
 import { loadTable, openConfiguredLake } from '../../lake/lake.ts';
+import { configuredPolicies } from '../../lake/policies/policies.ts';
+import { pseudonymsOf } from '../../lake/policies/pseudonyms.ts';
 import { allRows, openDuckDb, quoteText } from '../../platform/duckdb/session.ts';
 import { readHolds } from '../../platform/privacy/holds.ts';
+import { personIds } from '../../platform/privacy/person-ids.ts';
 import { declaredWords } from '../wording.ts';
 
 let desk: ErasureDesk;
@@ -134,6 +137,45 @@ it.each([
     expect((await load(table, [`${her},antiga`], '--force')).notices.join()).toContain(notice);
   },
 );
+
+it('a hold keeps the rows that have only a pseudonym or an opaque id from retention, deletion and erasure', async () => {
+  const [her, him, firm] = [cpfNumber(12), cpfNumber(13), cnpjNumber(12)];
+  const policies = await configuredPolicies(desk.parts.config, desk.db);
+  const pseudonym = (area: string, document: string): string =>
+    pseudonymsOf(policies, area, document)[0] ?? '';
+  const opaqueId = personIds(Buffer.from(policies.personIdKeys?.()[0] ?? '', 'hex'));
+  const held = [
+    pseudonym('CRD-01', her),
+    `ver ${pseudonym('*', her)}.`,
+    opaqueId(her),
+    pseudonym('JUR01', firm),
+  ];
+  const rows = [...held, pseudonym('CRD-01', him), opaqueId(him)].map((name) => `${name},2001-02-03`);
+  const clientsIn = async (table: string): Promise<string[]> => {
+    const csv = await desk.lastro('sql', `SELECT cliente FROM ${table}`, '--csv');
+    return csv.trim().split(/\r?\n/).slice(1).sort();
+  };
+
+  await desk.loadCsv('g.notas', `cliente,dia\n${rows.join('\n')}\n`);
+  await load('g.avais', [`${him},${pseudonym('CRD01', her)}`, `${him},outra`]);
+  await hold(her);
+  await hold(firm);
+
+  await desk.lastro('retention', 'g.notas', '--period', '5y', '--column', 'dia', '--confirm', '9');
+  await desk.lastro('retention', 'g.notas', '--apply');
+  expect(await clientsIn('g.notas')).toEqual(held.toSorted());
+
+  const dropped = await desk.lastro('table', 'drop', 'g.notas', '--yes');
+  await desk.lastro('table', 'maintain');
+  expect(await clientsIn(/guarda_legal\.\w+/.exec(dropped)?.[0] ?? '')).toEqual(held.toSorted());
+
+  expect((await desk.erase(him)).lake).toMatchObject({
+    erased: [{ table: 'g.avais', rows: 1 }],
+    remaining: expect.arrayContaining([
+      expect.objectContaining({ table: 'g.avais', ground: 'legal_hold', rows: 1 }),
+    ]),
+  });
+});
 
 it('a commit shortens a long history only once its held rows are copied', async () => {
   const her = cpfNumber(11);

@@ -6,7 +6,7 @@ import type { Hold } from '../../platform/privacy/holds.ts';
 import { counted } from '../../shared/wording/counted.ts';
 import type { Installation } from '../contract.ts';
 
-export type HoldSubject = Pick<Hold, 'kind' | 'subject'>;
+export type HoldSubject = Pick<Hold, 'kind' | 'subject' | 'clientIds'>;
 
 /** The orders of a contract. `archived` is null if the archive could not be read. */
 export type ContractOrders = { readonly desk: string[]; readonly archived: string[] | null };
@@ -53,6 +53,19 @@ const contractMatch = (orders: ContractOrders): Match => {
       };
 };
 
+const clientIdsText = async (site: Installation, clientIds: readonly string[]): Promise<string> => {
+  const texts: string[] = [];
+
+  for (const value of clientIds) {
+    const orders = await archivedOrders(site, [
+      { kind: 'requisitante', value },
+      { kind: 'participante', value },
+    ]);
+    texts.push(orders ? `${value} (${counted(orders.length, 'archived order')})` : value);
+  }
+  return `client ids: ${texts.join(', ') || 'none'}`;
+};
+
 /** Whether what is given as the id of an order or an area is known only as a contract number. */
 export const isOnlyContract = async (
   site: Installation,
@@ -68,14 +81,14 @@ export const isOnlyContract = async (
 
 /** Says how many orders a contract has, and whether an order or an area matches nothing. */
 export const matchOf = async (site: Installation, held: HoldSubject): Promise<Match> => {
-  const { kind, subject } = held;
+  const { kind, subject, clientIds } = held;
   if (kind === 'contract') {
     return contractMatch(await ordersOfContract(site, subject));
   }
 
   // Any lake table may have a person or a company, so only a search of them all could show that none does.
   if (kind === 'person' || kind === 'company') {
-    return { matchesNothing: false };
+    return { matchesNothing: false, ...(clientIds && { text: await clientIdsText(site, clientIds) }) };
   }
 
   const { kindOfId } = await loadAreaCommands();

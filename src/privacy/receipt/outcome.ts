@@ -51,12 +51,6 @@ export type Outcome = {
   readonly notTheirs?: readonly string[];
 };
 
-const keptByLaw = (
-  place: KeptRecord['place'],
-  id: string,
-  { until, holds = [] }: { until: string | null; holds?: readonly string[] },
-): KeptRecord => ({ place, id, ground: holds.length > 0 ? 'legal_hold' : 'retention', until, holds });
-
 const pendingRecord = (place: KeptRecord['place'], id: string): KeptRecord => ({
   place,
   id,
@@ -64,6 +58,17 @@ const pendingRecord = (place: KeptRecord['place'], id: string): KeptRecord => ({
   until: null,
   holds: [],
 });
+
+type Keeping = { until: string | null; holds?: readonly string[]; possibleHolds?: readonly string[] };
+
+const keptByLaw = (
+  place: KeptRecord['place'],
+  id: string,
+  { until, holds = [], possibleHolds }: Keeping,
+): KeptRecord =>
+  possibleHolds
+    ? pendingRecord(place, id)
+    : { place, id, ground: holds.length > 0 ? 'legal_hold' : 'retention', until, holds };
 
 const archiveRecords = ({ archive }: ErasureResult): KeptRecord[] => {
   if (!archive) return [];

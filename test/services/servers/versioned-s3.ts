@@ -49,7 +49,7 @@ export const startVersionedS3 = async ({
   };
   const server = createServer(async (request, response) => {
     const body = Buffer.concat(await Array.fromAsync<Buffer>(request));
-    const reply = serve({ versions, add, pageSize }, request, body);
+    const reply = serve({ versions, add, pageSize, replication }, request, body);
     const length = Buffer.byteLength(reply.body ?? '');
     response.writeHead(reply.status, { 'content-length': length, ...reply.headers }).end(reply.body);
   });
@@ -70,6 +70,17 @@ type State = {
   versions: Map<string, Version[]>;
   add: (path: string, body: Buffer | undefined, metadata?: Record<string, string>) => void;
   pageSize: number;
+  replication: Record<string, string>;
+};
+
+const replicationRules = (replica: string | undefined): Reply => {
+  if (replica === undefined) {
+    return refusal(404, 'ReplicationConfigurationNotFoundError');
+  }
+
+  const destination = `<Destination>${xml('Bucket', `arn:aws:s3:::${replica}`)}</Destination>`;
+  const rule = `<Rule>${xml('Status', 'Enabled')}<Filter/>${destination}</Rule>`;
+  return { status: 200, body: `<ReplicationConfiguration>${rule}</ReplicationConfiguration>` };
 };
 
 const serve = (state: State, { method, url = '/', headers }: IncomingMessage, body: Buffer): Reply => {
@@ -77,6 +88,7 @@ const serve = (state: State, { method, url = '/', headers }: IncomingMessage, bo
   const path = decodeURIComponent(pathname.slice(1));
   const [bucket = ''] = path.split('/');
   if (query.has('versions')) return listVersions(state, bucket, query);
+  if (query.has('replication')) return replicationRules(state.replication[bucket]);
   if (query.has('list-type')) return listObjects(state, bucket, query);
   if (query.has('delete')) return deleteVersions(state, bucket, body.toString());
   const current = state.versions.get(path)?.[0];

@@ -95,6 +95,7 @@ const words: Record<string, string> = {
   'suppression.end': 'Voltou a aceitar os dados de uma pessoa eliminada',
   'person.erase': 'Atendeu pedido de eliminação de dados',
   'access.remove': 'Removeu um item de outro usuário',
+  'hold.clients': 'Informou os códigos de cliente de uma guarda legal',
   'hold.place': 'Pôs registros sob guarda legal',
   'hold.release': 'Encerrou guarda legal',
   'archive.area': 'Arquivou ordens',

@@ -66,7 +66,7 @@ it('whatever form of a CPF the erasure finds, holds and screening find too', asy
 
     const found = await allRows(
       session.connection,
-      `SELECT nota, ${holdSql({ holds: [hold], heldCodes: [] }, policy, { type: 'struct', 'schema-id': 0, fields: [field] })} AS hold,
+      `SELECT nota, ${holdSql({ holds: [hold], heldCodes: [], heldPseudonyms: {} }, policy, { type: 'struct', 'schema-id': 0, fields: [field] })} AS hold,
          ${mayHaveCpfSql(column, [...screening.buckets])} AS in_column,
          ${mayHaveCpfSql({ ...column, isDocument: true }, [...screening.buckets])} AS in_document
        FROM unnest([${textsWith(cpf).map(quoteText)}]) t (nota) WHERE ${mentionSql(field, cpf)}`,

@@ -1,4 +1,5 @@
 import { nameIdentity, nameKey, namesPlace, readNameTest } from '../../../platform/privacy/erased-names.ts';
+import { readHolds } from '../../../platform/privacy/holds.ts';
 import {
   forgetOpenCodes,
   type PersonCode,
@@ -17,6 +18,7 @@ import { surveyTables, type UnreadableTable } from '../../iceberg/unreadable.ts'
 import { isOrderList } from '../../layouts/order-list.ts';
 import { descriptionOf } from '../../policies/decide.ts';
 import { builtInTables } from '../../policies/policies.ts';
+import { findHeldPseudonyms } from '../holds/held-pseudonyms.ts';
 import { findUnsearched } from '../links/coverage.ts';
 import { type LinkGraph, linkGraph, ownSubjects } from '../links/graph.ts';
 import { resolveHeldCodes } from '../links/held-codes.ts';
@@ -203,9 +205,15 @@ export const eraseFromLake = async (
   const banksTables = inventory.filter(({ name }) => !builtIn.has(name));
 
   const codes = given.codes ?? (await resolveCodes(deps, graph, given.cpf, given.suppressionIds));
+  // A replay after a restore sees only the holds of the erasure's own time.
+  const holdIds = Object.values(given.heldKeys ?? {});
+  const holds =
+    holdIds.length > 0 ? (await readHolds(deps.pool)).filter(({ id }) => holdIds.includes(id)) : [];
+  const erasable = banksTables.filter((each) => ownSubjects(each).length > 0).map(({ table }) => table);
   const request = {
     ...given,
     codes,
+    heldPseudonyms: await findHeldPseudonyms(deps, holds, erasable),
     heldCodes: await resolveHeldCodes(deps, graph, given, { isPartial: true }),
   };
   const { unsearched, codeRows } = await findUnsearched(deps, graph, banksTables, request);

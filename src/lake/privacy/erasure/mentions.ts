@@ -34,6 +34,17 @@ export const candidatesSql = (fields: readonly Field[]): string => {
   return `list_concat([${numbers}]::BIGINT[], ${cpfCandidatesDuckDb(`concat_ws('|', ${["''", ...texts]})`)})`;
 };
 
+/** Matches a pseudonym of any area, or a person's opaque id. */
+const anyPseudonym = '(?:[\\w.*?-]+-|pes_)[0-9a-f]{20}\\b';
+
+/** Returns SQL that lists the pseudonyms and opaque ids in these columns, also inside texts, lists and documents. */
+export const pseudonymsSql = (fields: readonly Pick<Field, 'name' | 'type'>[]): string => {
+  const texts = fields.filter(
+    ({ type }) => typeof type !== 'string' || type === 'string' || type === 'binary',
+  );
+  return `regexp_extract_all(concat_ws('|', ${["''", ...texts.map(textSql)]}), ${quoteText(anyPseudonym)})`;
+};
+
 /**
  * Returns a non-null SQL condition that is true if the column identifies the row as this person's. A JSON
  * document may mention anybody, so only the value at `member` is checked. Without `member`, a JSON document

@@ -5,7 +5,7 @@ import type { Field, Schema } from '../../iceberg/schema/schema.ts';
 import { type Lineage, originOf } from '../../lineage/lineage.ts';
 import type { TablePolicy } from '../../policies/table-policy.ts';
 import { isAmongSql, isPersonSql, type SoughtPerson, subjectValueSql } from './matching.ts';
-import { anyOf } from './mentions.ts';
+import { anyOf, pseudonymsSql } from './mentions.ts';
 import { withoutPartiesSql } from './parties-sql.ts';
 import {
   anonymised,
@@ -80,16 +80,20 @@ const keysSql = (text: string, type: Field['type']): string[] => {
   return [text, plain, `CASE WHEN length(${plain}) = 14 THEN left(${plain}, 8) || '/' END`];
 };
 
+/** Like `holdAmongSql`, for the values of the SQL expression `list`. */
+const holdInListSql = (list: string, held: readonly (readonly [string, string])[]): string[] => {
+  if (held.length === 0) return [];
+
+  const [keys, ids] = [held.map(([key]) => quoteText(key)), held.map(([, id]) => quoteText(id))];
+  return [`[${ids}][list_position([${keys}], list_intersect(${list}, [${keys}])[1])]`];
+};
+
 /**
  * Returns SQL for the id of a legal hold that covers any of the SQL expressions `values`.
  * @param held pairs of a value under a legal hold and that hold's id
  */
-const holdAmongSql = (values: readonly string[], held: readonly (readonly [string, string])[]): string[] => {
-  if (held.length === 0 || values.length === 0) return [];
-
-  const [keys, ids] = [held.map(([key]) => quoteText(key)), held.map(([, id]) => quoteText(id))];
-  return [`[${ids}][list_position([${keys}], list_intersect([${values}], [${keys}])[1])]`];
-};
+const holdAmongSql = (values: readonly string[], held: readonly (readonly [string, string])[]): string[] =>
+  values.length > 0 ? holdInListSql(`[${values}]`, held) : [];
 
 /** Returns SQL for the id of a legal hold on anybody whom these columns (`subjects`) identify in a row, or null. */
 export const subjectHoldSql = (
@@ -122,7 +126,7 @@ export const subjectHoldSql = (
 /** SQL for the id of a legal hold that keeps a row, or null. A row whose area is empty may be a held area's. */
 export const rowHoldSql = (own: TablePolicy, fields: readonly TypedColumn[], request: RowHolds): string => {
   const policy = own.heldSource ?? own;
-  const { heldAreas, heldKeys = {} } = request;
+  const { heldAreas, heldKeys = {}, heldPseudonyms = {} } = request;
   const area = fields.find(({ name }) => name.toLowerCase() === policy.area?.toLowerCase());
   const whole =
     holdOnTable(policy, request) ?? (policy.area !== undefined && !area ? heldAreas[0] : undefined);
@@ -138,6 +142,7 @@ export const rowHoldSql = (own: TablePolicy, fields: readonly TypedColumn[], req
   const linksAndParties = declaredSubjects(own, { fields }).filter(needsExactCopy);
   candidates.push(
     ...holdAmongSql(values, Object.entries(heldKeys)),
+    ...holdInListSql(pseudonymsSql(fields), Object.entries(heldPseudonyms)),
     subjectHoldSql(linksAndParties, fields, request),
   );
   return `coalesce(${candidates})`;

@@ -3,7 +3,7 @@
 
 import { hash } from 'node:crypto';
 import { allRows, quoteText } from '../../../platform/duckdb/session.ts';
-import { type Hold, rowHolds } from '../../../platform/privacy/holds.ts';
+import { type Hold, type RowHolds, rowHolds } from '../../../platform/privacy/holds.ts';
 import type { OpenCode } from '../../../platform/privacy/person-codes.ts';
 import { commit } from '../../commit.ts';
 import { formatTableName } from '../../iceberg/catalog.ts';
@@ -31,6 +31,7 @@ import { candidatesSql } from '../erasure/mentions.ts';
 import { rowHoldSql } from '../erasure/rules.ts';
 import { declaredSubjects } from '../erasure/subjects.ts';
 import { ensureTable } from '../ownership.ts';
+import { findHeldPseudonyms } from './held-pseudonyms.ts';
 import { type RejectedBy, rejectedByProperty, rejectHoldSql } from './rejected-rows.ts';
 
 /** The active legal holds, and the codes (such as customer numbers) of the people and companies that they cover. */
@@ -44,12 +45,12 @@ type Source = GovernedTable & { readonly rejectedBy?: RejectedBy | undefined };
 
 /** SQL for the id of a hold that keeps a row from an erasure, or of one on a person whom any of its values names. */
 export const holdSql = (
-  { holds, heldCodes }: HoldsInForce,
+  { holds, heldCodes, heldPseudonyms }: HoldsInForce & Required<Pick<RowHolds, 'heldPseudonyms'>>,
   policy: TablePolicy,
   schema: Schema,
   rejectedBy?: RejectedBy,
 ): string => {
-  const { broadHold, ...narrow } = { ...rowHolds(holds), heldCodes };
+  const { broadHold, ...narrow } = { ...rowHolds(holds), heldCodes, heldPseudonyms };
   const isAboutPeople = declaredSubjects(policy, schema).length > 0;
   const asRow = rowHoldSql(policy, schema.fields, isAboutPeople ? { ...narrow, broadHold } : narrow);
   const byRule = rejectedBy
@@ -100,7 +101,9 @@ export const copyHeldRows = async (
   removal: Removal,
 ): Promise<HeldCopy | undefined> => {
   const { before, after } = await changedFiles(deps.lake, source.table, removal);
-  const holdIn = ({ schema }: ScanPlan): string => holdSql(holds, source.policy, schema, source.rejectedBy);
+  const heldPseudonyms = await findHeldPseudonyms(deps, holds.holds, [before]);
+  const holdIn = ({ schema }: ScanPlan): string =>
+    holdSql({ ...holds, heldPseudonyms }, source.policy, schema, source.rejectedBy);
 
   await stageRows(deps, 'held_before', before, (rows) => `FROM ${rows} WHERE ${holdIn(before)} IS NOT NULL`);
   if (after)
@@ -140,7 +143,8 @@ export const releaseRows = async (
   const plan = await planFiles(lake, table);
   const stored = table.metadata.properties[rejectedByProperty];
   const rejectedBy: RejectedBy | undefined = stored ? JSON.parse(stored) : undefined;
-  const isHeld = `${holdSql(holds, policy, plan.schema, rejectedBy)} IS NOT NULL`;
+  const heldPseudonyms = await findHeldPseudonyms(deps, holds.holds, [plan]);
+  const isHeld = `${holdSql({ ...holds, heldPseudonyms }, policy, plan.schema, rejectedBy)} IS NOT NULL`;
   const [held, all] = await countRows(deps, plan, [isHeld, 'true']);
 
   if (held !== all) {

@@ -49,7 +49,7 @@ const isDerived = async ({
  * The version of the algorithm that finds rows under a legal hold. It is part of `rulesHash`, so that a search done by
  * another version is repeated instead of trusted.
  */
-const searchVersion = 2;
+const searchVersion = 3;
 
 const keyOf = ({ from, to }: Removal): string => `${from} ${to}`;
 

@@ -9,6 +9,7 @@ import { hasValueSql, subjectValueSql } from '../erasure/matching.ts';
 import { anyOf } from '../erasure/mentions.ts';
 import { retentionSql } from '../erasure/rules.ts';
 import { parseTarget } from '../erasure/subjects.ts';
+import { findHeldPseudonyms } from '../holds/held-pseudonyms.ts';
 import { holdSql } from '../holds/held-rows.ts';
 import { fieldsOf, type LinkGraph, ownSubjects, readLinkGraph } from './graph.ts';
 import { resolveHeldCodes } from './held-codes.ts';
@@ -65,9 +66,10 @@ export const protectedRowsSql = async (
   const graph = await readLinkGraph(deps);
   const holds = await readHolds(deps.pool);
   const heldCodes = await resolveHeldCodes(deps, graph, rowHolds(holds));
+  const heldPseudonyms = await findHeldPseudonyms(deps, holds, [governed.table]);
 
   return {
-    held: `(${holdSql({ holds, heldCodes }, governed.policy, schema)} IS NOT NULL)`,
+    held: `(${holdSql({ holds, heldCodes, heldPseudonyms }, governed.policy, schema)} IS NOT NULL)`,
     retained: await retainedRowsSql(deps, graph, governed, at),
     linking: await linkingSql(deps, graph, governed),
   };

@@ -2,6 +2,7 @@ import { readHolds, rowHolds } from '../../../platform/privacy/holds.ts';
 import { currentSchema } from '../../iceberg/metadata.ts';
 import type { GovernedTable } from '../../policies/decide.ts';
 import type { LakeDeps } from '../erasure/contract.ts';
+import { findHeldPseudonyms } from '../holds/held-pseudonyms.ts';
 import { holdSql } from '../holds/held-rows.ts';
 import { describeRejecting } from '../holds/rejected-rows.ts';
 import { readLinkGraph } from '../links/graph.ts';
@@ -20,6 +21,7 @@ export const heldRejectsSql = async (
   if (!rejectedBy) return 'true';
 
   const heldCodes = await resolveHeldCodes(deps, await readLinkGraph(deps), rowHolds(holds));
+  const heldPseudonyms = await findHeldPseudonyms(deps, holds, [quarantine.table]);
   const schema = currentSchema(quarantine.table.metadata);
-  return `(${holdSql({ holds, heldCodes }, quarantine.policy, schema, rejectedBy)} IS NOT NULL)`;
+  return `(${holdSql({ holds, heldCodes, heldPseudonyms }, quarantine.policy, schema, rejectedBy)} IS NOT NULL)`;
 };
