@@ -1046,12 +1046,14 @@ CREATE TABLE legal_holds (
   placed_at timestamp with time zone NOT NULL,
   released_at timestamp with time zone,
   archived_orders text[] NOT NULL DEFAULT '{}'::text[],
+  client_ids text[],
   PRIMARY KEY (hold_id),
   CHECK ((subject IS NULL) = (released_at IS NOT NULL)),
   CHECK (kind = ANY (ARRAY['order'::text, 'company'::text, 'person'::text, 'contract'::text]))
 );
 CREATE UNIQUE INDEX legal_holds_active ON legal_holds USING btree (kind, subject, md5(reason)) WHERE subject IS NOT NULL;
 CREATE TRIGGER journal AFTER INSERT OR UPDATE OF released_at ON legal_holds FOR EACH ROW EXECUTE FUNCTION journal_row('privacy.hold');
+CREATE TRIGGER journal_client_ids AFTER UPDATE OF client_ids ON legal_holds FOR EACH ROW WHEN (new.released_at IS NULL) EXECUTE FUNCTION journal_row('privacy.hold');
 
 -- src/load: The files loaded into each table, by content hash.
 CREATE TABLE loaded_files (
