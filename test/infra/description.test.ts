@@ -44,7 +44,7 @@ const sentCommands = (await readTree(['src']))
 
 /** The calls that the API never sends, as `FILE` or `FILE COMMAND`. Every other call counts as the API's too. */
 const outsideApi = [
-  'src/entry/doctor/bucket-protection.ts',
+  'src/platform/store/replication.ts',
   'src/alerts/actions/ecs.ts',
   'src/archive/dynamodb/inspect.ts',
   'src/archive/dynamodb/item-requests.ts DeleteItemCommand',
