@@ -34,6 +34,18 @@ it('does not count the drop of a missing table as skipped, unless it drops other
   expect(await skippedBy('DROP TABLE Ausente, Antiga')).toHaveLength(1);
 });
 
+it.for([
+  `EXISTS (SELECT * FROM sysobjects WHERE id = OBJECT_ID('dbo.Item Antigo') AND sysstat & 0xf = 3)`,
+  `EXISTS (SELECT * FROM dbo.sysobjects WHERE id = OBJECT_ID(N'[Item Antigo]') AND OBJECTPROPERTY(id, N'IsUserTable') = 1)`,
+])('counts a drop under IF %s as skipped only if the object exists', async (condition) => {
+  const drop = `IF ${condition} DROP TABLE "dbo"."Item Antigo"\n`;
+  const others = `IF ${condition} BEGIN DROP VIEW [d'água] DROP PROC dbo.Ausente END\n`;
+
+  expect(await skippedBy(`DROP TABLE IF EXISTS [Item Antigo]\n${drop}${others}`)).toEqual([]);
+  expect(await skippedBy(`CREATE TABLE [Item Antigo] (Id int)\n${drop}`)).toHaveLength(1);
+  expect(await skippedBy(`IF ${condition} DROP TABLE Ausente, [Item Antigo]`)).toHaveLength(1);
+});
+
 it('applies the migrations of an idempotent Entity Framework script once', async () => {
   const script = `IF OBJECT_ID(N'[History]') IS NULL BEGIN CREATE TABLE [History] ([Id] nvarchar(9) NOT NULL); END;
     GO

@@ -67,11 +67,30 @@ const isHarmless = (text: string): boolean =>
 
 const isAssignment = (text: string): boolean => /^(declare|set|select( top ?\S+)?) @/i.test(text);
 
-const skipAll = (batch: Batch, statements: readonly Statement[], reason: string): void => {
+/** The DROP of a single object. Captures its name. */
+const singleDrop =
+  /^drop (?:table|view|proc|procedure|function) (?:if exists )?((?:\[[^\]]+\]|"[^"]+"|[\p{L}\d_.])+)$/iu;
+
+/** Whether a statement only drops an object that does not exist, so that skipping it changes nothing. */
+const dropsMissingObject = async (db: Db, text: string): Promise<boolean> => {
+  const [, name] = singleDrop.exec(text) ?? [];
+  if (name === undefined) {
+    return false;
+  }
+
+  const { rows } = await db.query('SELECT WHERE sys.find_object($1) IS NULL', [name]);
+  return rows.length > 0;
+};
+
+const skipAll = async (batch: Batch, statements: readonly Statement[], reason: string): Promise<void> => {
   for (const statement of statements) {
-    if (statement.kind !== 'simple') skipAll(batch, [...statement.body, ...statement.otherwise], reason);
-    else if (isAssignment(statement.text)) batch.variables.clear();
-    else if (!isHarmless(statement.text)) batch.onSkip(statement, reason);
+    if (statement.kind !== 'simple') {
+      await skipAll(batch, [...statement.body, ...statement.otherwise], reason);
+    } else if (isAssignment(statement.text)) {
+      batch.variables.clear();
+    } else if (!isHarmless(statement.text) && !(await dropsMissingObject(batch.pool, statement.text))) {
+      batch.onSkip(statement, reason);
+    }
   }
 };
 
@@ -174,12 +193,16 @@ const runControl = async (batch: Batch, statement: ControlStatement): Promise<vo
     condition,
   );
   if (asksIfMissing) await runAll(batch, body);
-  skipAll(batch, asksIfMissing ? otherwise : [statement], 'the condition of its IF cannot be evaluated');
+  await skipAll(
+    batch,
+    asksIfMissing ? otherwise : [statement],
+    'the condition of its IF cannot be evaluated',
+  );
 };
 
 const runAll = async (batch: Batch, statements: readonly Statement[]): Promise<void> => {
   for (const statement of statements) {
-    if (batch.hasReturned) skipAll(batch, [statement], 'it follows a RETURN');
+    if (batch.hasReturned) await skipAll(batch, [statement], 'it follows a RETURN');
     else if (statement.kind === 'simple') await runSimple(batch, statement);
     else await runControl(batch, statement);
   }
