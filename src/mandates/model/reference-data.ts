@@ -45,6 +45,8 @@ export const usualPowers: Catalog['powers'] = [
 
 const shippedKeys = new Set([...builtIn.powers, ...usualPowers].map(({ key }) => key));
 
+export const isBuiltInPower = (key: string): boolean => shippedKeys.has(key);
+
 /**
  * Returns the usual powers that are in force beside `defined`. If any of those is the installation's own, a usual
  * power could be a synonym that its prohibitions do not name, so each one waits until a person defines it too.

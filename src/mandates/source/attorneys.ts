@@ -10,6 +10,7 @@ import { companyAsKnown } from '../store/known-at.ts';
 import { readRecord } from '../store/records.ts';
 import { responseOf } from './responses.ts';
 import { readCatalog, type SourceDeps } from './stored-partners.ts';
+import { withUnlistedActReservations } from './unlisted-acts.ts';
 
 const readCurrent = async ({ db, hindsight }: SourceDeps, cpf: string): Promise<Versioned | null> => {
   const proposed = hindsight?.proposed?.get(cpf);
@@ -57,8 +58,13 @@ export const storedAttorneys = async (
   if (!record?.content.people?.length || record.content.active === false)
     return responseOf('powers', null, clock());
 
-  const implied = impliedActsOf((await readCatalog(db)).powers);
+  const listed = (await readCatalog(db)).powers;
   const { content } = await afterDelegatorDeaths(db, record, deps);
-  const powers = attorneyPowers(content, { ...asked, version: record.version, implied });
+  const reserved = withUnlistedActReservations(content, asked.power, listed);
+  const powers = attorneyPowers(reserved, {
+    ...asked,
+    version: record.version,
+    implied: impliedActsOf(listed),
+  });
   return responseOf('powers', withoutFormerPeople(powers, at ?? clock()), clock());
 };

@@ -26,6 +26,7 @@ import {
 } from '../store/records.ts';
 import { citationsOf } from './citations.ts';
 import { responseOf } from './responses.ts';
+import { withUnlistedActWait } from './unlisted-acts.ts';
 
 /**
  * With `asOf`, companies and people are read as of that instant. `powersAsOf` is another instant for a company's
@@ -111,7 +112,8 @@ export const storedPowers = async (
   const holdings = await readHoldings(own, read);
   const records = [own, ...holdings.values()].flatMap((record) => [record, record.headOffice ?? []].flat());
   const versions = Object.fromEntries(records.map(({ content, version }) => [content.cnpj, version]));
-  const mandate = mandateOf(own, holdings, impliedActsOf((await readCatalog(deps.db)).powers));
+  const listed = (await readCatalog(deps.db)).powers;
+  const mandate = withUnlistedActWait(mandateOf(own, holdings, impliedActsOf(listed)), power, listed);
   const powers = withoutFormerPeople(
     { ...powersFor(own.content, mandate, power), company },
     powersAsOf ?? asOf ?? clock(),
