@@ -177,7 +177,7 @@ const attempt = async (
  * automatically would lose data, because documents that did not change are not inserted again from the new file.
  */
 const keptRowsText = ({ table }: TableRun, keys: readonly string[]): string =>
-  `The earlier rows of ${keys.slice(0, 5).join(', ')}${keys.length > 5 ? ', …' : ''} stay, if there are any, and quarantine entries stay open until they are replayed. If this is a correction, find the outdated rows by their object_key and document, and remove them with lastro table delete ${table} --where "object_key = 'FILE' AND document = 'OLD TEXT'"`;
+  `The earlier rows of ${keys.slice(0, 5).join(', ')}${keys.length > 5 ? ', …' : ''} stay, if there are any, and quarantine entries stay open until you replay or dismiss them. If this is a correction, find the outdated rows by their object_key and document, and remove them with lastro table delete ${table} --where "object_key = 'FILE' AND document = 'OLD TEXT'"`;
 
 const reportProblems = (
   { report, domains = [] }: BatchDeps,

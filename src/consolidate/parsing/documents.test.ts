@@ -46,25 +46,22 @@ describe('JSONTestSuite', () => {
       const found = pieces(content);
       expect(found).toHaveLength(1);
       expect(found[0]?.fault?.reason).toMatch(
-        /^(malformed|truncated|duplicate_key|too_deep|empty|bom|bad_utf8)$/,
+        /^(malformed|truncated|duplicate_key|too_deep|empty|bad_utf8)$/,
       );
     },
   );
 
   // RFC 8259 leaves these cases open. Text is stored verbatim, so big numbers and escaped lone surrogates are
-  // accepted; invalid UTF-8 and a BOM are rejected.
+  // accepted, and so is a BOM; invalid UTF-8 is rejected.
   it.each(files.filter((name) => name.startsWith('i_')))(
     'accepts or rejects the implementation-defined JSONTestSuite file %s as documented',
     (name) => {
       const content = readFileSync(join(suite.path, name));
       const taken =
-        /^i_(number|structure_500)|lone_2nd|surrogate_but_2nd|1st_valid|_incomplete|invalid_lonely|invalid_surrogate|inverted|lone_second/;
+        /^i_(number|structure)|lone_2nd|surrogate_but_2nd|1st_valid|_incomplete|invalid_lonely|invalid_surrogate|inverted|lone_second/;
       const found = pieces(content);
       if (taken.test(name)) expect(found.map(({ fault }) => fault)).toEqual([undefined]);
-      else
-        expect(found.map(({ fault }) => fault?.reason)).toEqual([
-          name.includes('BOM_empty') ? 'bom' : 'bad_utf8',
-        ]);
+      else expect(found.map(({ fault }) => fault?.reason)).toEqual(['bad_utf8']);
     },
   );
 });
@@ -146,10 +143,17 @@ describe('documents of a file', () => {
     expect(read('{"é":1,"é":2}')).toHaveLength(1);
   });
 
-  it('reports the reason and position for invalid UTF-8, a BOM, excess depth, excess size and empty input', () => {
+  it('skips a byte order mark at the start of a file, or of a line where files were joined', () => {
+    expect(read('\ufeff{\r\n  "a": 1\r\n}\r\n')).toEqual(['{\r\n  "a": 1\r\n}']);
+    expect(read('\ufeff{}\n\ufeff[]', 'lines')).toEqual(['{}', '[]']);
+    expect(read('\ufeff{"a":"\ufeff"}')).toEqual(['{"a":"\ufeff"}']);
+    expect(read('\ufeff{"a":')).toEqual(['truncated@8']);
+    expect(read('\ufeff\n')).toEqual(['empty@0']);
+    expect(read('\ufeff\n\ufeff\n', 'lines')).toEqual(['empty@0']);
+  });
+
+  it('reports the reason and position for invalid UTF-8, excess depth, excess size and empty input', () => {
     expect(read(Buffer.from([0x5b, 0x22, 0x61, 0xff, 0x22, 0x5d]))).toEqual(['bad_utf8@3']);
-    expect(read('\ufeff{}')).toEqual(['bom@0']);
-    expect(read('\ufeff{}\n{}', 'lines')).toEqual(['bom@0', '{}']);
     expect(read('['.repeat(513))).toEqual(['too_deep@512']);
     expect(read(`"${'x'.repeat(1 << 20)}"`)).toEqual(['too_large@1048576']);
     expect(read('')).toEqual(['empty@0']);
@@ -204,7 +208,7 @@ describe('document splitting on random input', () => {
 it.each([
   ['{"id":1}\nteste\n{"id":2}\n{"id":3}\n', [true, false, true, true]],
   ['a\nb\n{"id":\n{"id":1}', [false, false, false, true]],
-  ['\ufeff{"id":1}\n{"id":2}', [false, true]],
+  ['\ufeff{"id":1}\n{"id":2}', [true, true]],
   ['{\n  "id": 1\n}\n{\n  "id": 2\n}\n', [true, true]],
   ['{"itens": [\n  {"id":1}\n]', [false]],
   ['[\n{"id":1},\n{"id":2}\n', [false]],

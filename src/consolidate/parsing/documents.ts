@@ -6,7 +6,6 @@ import { createJsonScanner, type JsonFailureReason } from './json-scan.ts';
 export type Reason =
   | JsonFailureReason
   | 'empty'
-  | 'bom'
   | 'bad_utf8'
   | 'too_large'
   | 'bad_gzip'
@@ -35,9 +34,9 @@ export type Piece = { readonly from: number; readonly to: number; readonly fault
 export type PieceWithBytes = Piece & { readonly bytes: Buffer };
 
 /**
- * Splits an object's bytes into documents and invalid pieces, in order. Every non-whitespace byte is in
- * exactly one piece; a blank object gives one `empty` piece. A document is verbatim, without surrounding
- * whitespace.
+ * Splits an object's bytes into documents and invalid pieces, in order. Every byte but whitespace and a leading
+ * byte order mark is in exactly one piece; a blank object gives one `empty` piece. A document is verbatim, without
+ * surrounding whitespace.
  *
  * `bytes[end]` must exist and may be overwritten.
  */
@@ -62,8 +61,12 @@ const trimEnd = (bytes: Uint8Array, from: number, end: number): number => {
   return at;
 };
 
-const hasBom = (bytes: Uint8Array, end: number): boolean =>
-  end >= 3 && bytes[0] === 0xef && bytes[1] === 0xbb && bytes[2] === 0xbf;
+/** Skips whitespace and a byte order mark, which Windows tools write and RFC 8259 lets a parser ignore. */
+const skipLeading = (bytes: Uint8Array, from: number, end: number): number => {
+  const at = skipSpace(bytes, from, end);
+  const hasBom = at + 3 <= end && bytes[at] === 0xef && bytes[at + 1] === 0xbb && bytes[at + 2] === 0xbf;
+  return hasBom ? skipSpace(bytes, at + 3, end) : at;
+};
 
 /**
  * Returns the offset of the first invalid UTF-8 sequence (Unicode table 3-7) in bytes that `isUtf8` rejected.
@@ -78,6 +81,8 @@ const findBadUtf8 = (bytes: Uint8Array, from: number, end: number): number => {
   }
   return end;
 };
+
+const blank = (end: number): Piece[] => [{ from: 0, to: end, fault: { reason: 'empty', position: 0 } }];
 
 const isComplete = ({ fault }: Piece): boolean => !fault || fault.reason === 'duplicate_key';
 
@@ -144,7 +149,6 @@ export const createDocumentCutter = (limits: DocumentLimits): CutDocuments => {
 
   const cutLine = (bytes: Uint8Array, start: number, end: number): Piece => {
     const to = trimEnd(bytes, start, end);
-    if (start === 0 && hasBom(bytes, to)) return { from: 0, to, fault: { reason: 'bom', position: 0 } };
     if (!isUtf8(bytes.subarray(start, to))) {
       return { from: start, to, fault: { reason: 'bad_utf8', position: findBadUtf8(bytes, start, to) } };
     }
@@ -162,7 +166,7 @@ export const createDocumentCutter = (limits: DocumentLimits): CutDocuments => {
     for (let at = start; at < end; ) {
       const found = bytes.indexOf(newline, at);
       const lineEnd = found < 0 || found > end ? end : found;
-      const from = skipSpace(bytes, at, lineEnd);
+      const from = skipLeading(bytes, at, lineEnd);
       if (from < lineEnd) pieces.push(cutLine(bytes, from, lineEnd));
       at = lineEnd + 1;
     }
@@ -170,9 +174,13 @@ export const createDocumentCutter = (limits: DocumentLimits): CutDocuments => {
   };
 
   return (bytes, end, format) => {
-    const start = skipSpace(bytes, 0, end);
-    if (start === end) return [{ from: 0, to: end, fault: { reason: 'empty', position: 0 } }];
-    if (format === 'lines') return cutLines(bytes, start, end);
+    const start = skipLeading(bytes, 0, end);
+    if (start === end) return blank(end);
+    if (format === 'lines') {
+      const lines = cutLines(bytes, start, end);
+      return lines.length > 0 ? lines : blank(end);
+    }
+
     const utf8 = isUtf8(bytes.subarray(0, end));
     const cut = utf8 ? cutValues(bytes, start, end) : undefined;
     if (cut && !cut.fault) return cut.pieces;
@@ -180,7 +188,6 @@ export const createDocumentCutter = (limits: DocumentLimits): CutDocuments => {
     const lines = cutLines(bytes, start, end);
     if (areJsonLines(bytes, lines) || (format === 'connect' && areRecords(bytes, lines))) return lines;
 
-    if (hasBom(bytes, end)) return [{ from: 0, to: end, fault: { reason: 'bom', position: 0 } }];
     const fault = cut?.fault ?? { reason: 'bad_utf8', position: findBadUtf8(bytes, 0, end) };
     return [{ from: start, to: trimEnd(bytes, start, end), fault }];
   };
