@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { definePipeline } from '../define.ts';
 import type { Pipeline } from '../definition/declaration.ts';
-import { definitionFor, readSample } from './propose.ts';
+import { definitionFor, propose, readSample } from './propose.ts';
 
 const folder = await mkdtemp(join(tmpdir(), 'lastro-sample-'));
 afterAll(() => rm(folder, { recursive: true }));
@@ -92,3 +92,23 @@ it.each([
     await expect(proposed(text)).rejects.toThrow(message);
   },
 );
+
+it.each([
+  ['daily', ['02/01/2026', '05/01/2026', '06/01/2026'], 3],
+  ['weekly', ['02/01/2026', '09/01/2026', '16/01/2026'], 21],
+  ['monthly', ['01/03/2026', '01/02/2026', '01/01/2026'], 84],
+  ['quarterly', ['2026-01-01', '2026-04-01'], 270],
+  ['monthly, with a time,', ['2026-01-01T00:00:00Z', '2026-02-01T00:00:00Z'], 93],
+  ['unrelated to the requested range', ['1970-05-01', '1984-11-28'], 3],
+])('a sample whose dates are %s gets a lookback that finds late values', (_, dates, lookback) => {
+  const path = '/dados?dataInicial=01/01/2026&dataFinal=31/12/2026';
+  const proposal = propose({
+    rows: dates.map((data) => ({ data, valor: '0.21' })),
+    records: undefined,
+    timeField: undefined,
+    paging: undefined,
+    request: { origin: 'https://api.example', path, headers: {} },
+  });
+
+  expect(definitionFor('serie', proposal)).toContain(`lookback: ${lookback},`);
+});

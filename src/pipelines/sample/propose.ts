@@ -5,6 +5,7 @@ import { dayMs } from '../definition/windows.ts';
 import { type ChildTable, childTables } from './child-tables.ts';
 import { isObject, type SampleColumn, sampleColumns, sampleKey } from './columns.ts';
 import { type DateWindows, dateWindows, proposedZone } from './date-windows.ts';
+import { withSeriesLookback } from './lookback.ts';
 import { likelyPaging, type Paging } from './paging.ts';
 import { personalLines } from './personal.ts';
 import { type SampleRequest, withQuery } from './request.ts';
@@ -23,9 +24,9 @@ export type Proposal = Pick<Sample, 'records' | 'timeField'> & {
 };
 
 /** A series is no full list: its earlier entries stay when the API no longer returns them. */
-export const proposedWindows = ({ dates, timeField }: Proposal): Pipeline['windows'] => {
+export const proposedWindows = ({ dates, timeField, columns }: Proposal): Pipeline['windows'] => {
   if (dates?.cadence) {
-    return [dates.cadence];
+    return [dates.incremental ? dates.cadence : withSeriesLookback(dates.cadence, columns.filter(isTime))];
   }
 
   const yesterday = formatInstant(new Date(Date.now() - dayMs), 'date', proposedZone);
@@ -129,7 +130,7 @@ const windowComment = ({ dates, timeField }: Proposal): string => {
     return '  // Each day, loads what has changed since the last run. The first run begins at this date.';
   }
   if (dates?.cadence) {
-    return '  // Loads each day once it has ended, and reloads the three days before it.\n  // If the API filters by creation date, raise lookback to the number of days in which a record can still change.';
+    return '  // Loads each day once it has ended, and reloads the lookback days before it.\n  // Raise lookback if a record can appear or change more days than that after its date.';
   }
   return timeField === undefined
     ? '  // Loads the whole list each day, and removes the rows that it lacks.'
