@@ -44,10 +44,10 @@ import { previewRun } from './dry-run.ts';
 import {
   cadenceOption,
   chosen,
-  firstFailure,
   layerOption,
   type RunCommandOptions,
   reloadCommand,
+  reloadFailure,
   withDeps,
 } from './run.ts';
 
@@ -304,7 +304,7 @@ export const backfillCommand = (context: CliContext, name: string, options: Back
       showBackfill(pipeline, result, { lookback, cadence: options.cadence }) + stale.text,
     );
 
-    const failure = firstFailure([result]);
+    const failure = reloadFailure([result]);
     if (failure) throw failure;
   });
 
@@ -367,7 +367,7 @@ export const rollbackCommand = (
       signal: context.signal,
     });
     const holes = done.windows.map(({ cadence, from, to: end }) => `\n  hole: ${cadence} [${from}, ${end})`);
-    const text = `Rolled ${name} back to its state ${done.to === null ? 'before the first run' : `after ${done.to}`}: ${done.undone.length} runs undone${holes.join('')}`;
+    const text = `Rolled ${name} back to its state ${done.to === null ? 'before the first run' : `after ${done.to}`}: ${plainCount(done.undone.length, 'run')} undone${holes.join('')}`;
     const stale = await refreshReaders(context, deps, pipelineTables(name));
     await writeOutput(context, json, { ...done, ...stale.fields }, text + stale.text);
   });

@@ -188,7 +188,7 @@ const runChosen = async (
     result,
     text: runs.map((run, at) => showRun(run, named[at])).join('\n'),
     summary: runs.flatMap(runLines).flatMap((text) => text.split('\n').map((line) => line.slice(2))),
-    failure: firstFailure(runs),
+    failure: options.refill ? reloadFailure(runs) : firstFailure(runs),
   };
 };
 
@@ -208,13 +208,20 @@ export const runCommand = (
 };
 
 /** The first failure's message as one line, because workers quote only the last line of a command's output. */
-export const firstFailure = (results: readonly PipelineResult['fields'][]): ExpectedError | undefined => {
+const firstFailure = (results: readonly PipelineResult['fields'][]): ExpectedError | undefined => {
   const [first, ...others] = results
     .flatMap(({ error, windows }) => [error, ...windows.map((window) => window.error)])
     .filter((error) => error !== undefined);
   if (first === undefined) return undefined;
   const more = others.length === 0 ? '' : ` (and ${plainCount(others.length, 'more failure')})`;
   return new ExpectedError(`${first.replaceAll(/\s*\n\s*/g, ' ')}${more}`, 1);
+};
+
+/** A window that was loaded before stays done when its reload fails, so no later run requests it again. */
+export const reloadFailure = (results: readonly PipelineResult['fields'][]): ExpectedError | undefined => {
+  const failure = firstFailure(results);
+  const advice = 'Correct the cause and repeat this command, because later runs do not repeat a reload';
+  return failure && new ExpectedError(`${failure.message.replace(/\.$/, '')}. ${advice}`, 1);
 };
 
 const day = (at: Date | null): string =>
