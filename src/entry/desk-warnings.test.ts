@@ -46,7 +46,6 @@ const adapter = (code: string, name = 'people.mjs'): Files => ({
 
 it.each<[warning: string, files: Files, settings?: object]>([
   ['civilRecords is an operation of people', partners(`powers: { ${https}, lacks: [civilRecords] }`)],
-  ['partners.powers.tls is not used', partners('powers: { url: "http://a", tls: { serverName: a } }')],
   [
     'headers.Authorization is replaced',
     partners(`powers: { ${https}, ${bearer}, headers: { Authorization: a } }`),

@@ -290,6 +290,14 @@ it.each([
   ],
   [{ sources: { a: { url: 'https://a.example', tls: { cert: 'hunter2' } } } }, 'cert and key together'],
   [
+    { partners: { powers: { url: 'http://a.example', tls: { passphrase: 'hunter2' } } } },
+    'partners.powers.tls: nothing would be encrypted',
+  ],
+  [
+    { kafka: { a: { brokers: ['b:1'], schemaRegistry: { url: 'http://a.example', tls: {} } } } },
+    'kafka.a.schemaRegistry.tls: nothing would be encrypted',
+  ],
+  [
     { kafka: { a: { brokers: ['b:1'], auth: { type: 'gssapi', password: 'hunter2' } } } },
     'kafka.a.auth.type',
   ],

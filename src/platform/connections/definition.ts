@@ -9,6 +9,22 @@ export const optionalOperations = ['companies', 'arrivals', 'civilRecords'] as c
 /** A secret: its text, or the environment variable or file that holds it. A file is read at each use. */
 export type Secret = string | { readonly env: string } | { readonly file: string };
 
+type Addresses = {
+  readonly url: string;
+  readonly secondUrl?: string | undefined;
+  readonly auth?: { readonly type: string; readonly tokenUrl?: string } | undefined;
+  readonly tls?: object | undefined;
+};
+
+/** Whoever writes `tls` expects encryption, so a connection that has it must have an https address. */
+const checkTlsIsUsed = ({ url, secondUrl, auth, tls }: Addresses, context: z.RefinementCtx): void => {
+  const usesTls = [url, secondUrl, auth?.tokenUrl].some((address) => /^\s*https:/i.test(address ?? ''));
+  if (tls && !usesTls) {
+    const message = 'nothing would be encrypted; write the url with https, or remove tls';
+    context.addIssue({ code: 'custom', path: ['tls'], message });
+  }
+};
+
 /**
  * Returns the Zod schemas that validate connection settings. Relative file paths are resolved against
  * `folder`.
@@ -76,15 +92,17 @@ export const connectionSchemas = (folder: string) => {
   });
 
   return {
-    http,
+    http: http.superRefine(checkTlsIsUsed),
     tls,
     oauth,
-    partner: http.extend({
-      secondUrl: address.optional(),
-      healthPath: z.string().startsWith('/').optional(),
-      /** The operations that the partner does not offer. Lastro never calls them. */
-      lacks: z.array(z.enum(optionalOperations)).optional(),
-    }),
+    partner: http
+      .extend({
+        secondUrl: address.optional(),
+        healthPath: z.string().startsWith('/').optional(),
+        /** The operations that the partner does not offer. Lastro never calls them. */
+        lacks: z.array(z.enum(optionalOperations)).optional(),
+      })
+      .superRefine(checkTlsIsUsed),
     webhook: http
       .extend({
         signingSecrets: z.array(secret).min(1).max(3).optional(),
@@ -98,6 +116,7 @@ export const connectionSchemas = (folder: string) => {
           .min(1)
           .optional(),
       })
+      .superRefine(checkTlsIsUsed)
       .refine(({ areas, signingSecrets }) => !areas || signingSecrets, {
         path: ['signingSecrets'],
         error: "required with areas: an area's webhook has its own secret",
@@ -105,10 +124,12 @@ export const connectionSchemas = (folder: string) => {
     // Revocation checks call the URLs written in certificates, so this connection has no URL and no
     // credentials. Without `allowedNetworks`, it reaches public addresses only.
     revocation: http.pick({ timeoutMs: true, connectTimeoutMs: true, allowedNetworks: true }),
-    serviceNow: http.extend({
-      assignmentGroup: z.string().min(1).optional(),
-      closeCode: z.string().min(1).optional(),
-    }),
+    serviceNow: http
+      .extend({
+        assignmentGroup: z.string().min(1).optional(),
+        closeCode: z.string().min(1).optional(),
+      })
+      .superRefine(checkTlsIsUsed),
     smtp: z.strictObject({
       auth: z
         .discriminatedUnion('type', [
@@ -138,7 +159,7 @@ export const connectionSchemas = (folder: string) => {
           z.strictObject({ type: z.literal('aws-iam'), region: z.string().min(1) }),
         ])
         .optional(),
-      schemaRegistry: http.optional(),
+      schemaRegistry: http.superRefine(checkTlsIsUsed).optional(),
     }),
   };
 };

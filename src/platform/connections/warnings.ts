@@ -1,9 +1,9 @@
 /** Finds the parts of the connections file that have no effect. */
 import { defineNotice, type Notice } from '../../shared/notice.ts';
 import { type Connections, isSameAddress } from './connections.ts';
-import type { HttpConnection, PartnerConnection } from './definition.ts';
+import type { HttpConnection } from './definition.ts';
 
-type Entry = readonly [path: string, connection: HttpConnection & Pick<PartnerConnection, 'secondUrl'>];
+type Entry = readonly [path: string, connection: HttpConnection];
 
 const entriesOf = (
   section: string,
@@ -13,13 +13,6 @@ const entriesOf = (
     connection ? [[section ? `${section}.${name}` : name, connection]] : [],
   );
 
-const tlsUnusedNotice = defineNotice({
-  code: 'platform.tls_unused',
-  harmlessBecause: 'The connection uses the scheme that its url states.',
-  message: ({ path }: { path: string }) =>
-    `${path}.tls is not used, and nothing is encrypted; write the url with https`,
-});
-
 const headerReplacedNotice = defineNotice({
   code: 'platform.header_replaced',
   harmlessBecause: 'The request has the credentials of `auth`, and the server refuses it if they are wrong.',
@@ -27,15 +20,10 @@ const headerReplacedNotice = defineNotice({
     `${path}.headers.${authorization} is replaced by auth; remove one`,
 });
 
-const unusedFields = ([path, { url, secondUrl, auth, tls, headers = {} }]: Entry): Notice[] => {
-  const addresses = [url, secondUrl, auth?.type === 'oauth' ? auth.tokenUrl : undefined];
-  const usesTls = addresses.some((address) => address && new URL(address).protocol === 'https:');
+const unusedFields = ([path, { auth, headers = {} }]: Entry): Notice[] => {
   const authorization = Object.keys(headers).find((name) => name.toLowerCase() === 'authorization');
 
-  return [
-    ...(tls && !usesTls ? [tlsUnusedNotice({ path })] : []),
-    ...(auth && authorization ? [headerReplacedNotice({ path, authorization })] : []),
-  ];
+  return auth && authorization ? [headerReplacedNotice({ path, authorization })] : [];
 };
 
 const addressSharedNotice = defineNotice({
