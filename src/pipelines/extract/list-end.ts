@@ -23,7 +23,7 @@ export const followsShortPage = (pagination: Pagination, state: PageState): bool
 const possibleTotalNotice = defineNotice({
   code: 'pipelines.possible_total',
   harmlessBecause:
-    'A field that surely counts the records stops the run. This one may be a sum, and bronze keeps the response.',
+    "A response that looks like a full page stops the run. This total is the records' sum, or their number is no usual page size.",
   message: ({ total }: { total: string }) =>
     `${total}: declare the pagination, or { kind: 'none' } if one response is all`,
 });

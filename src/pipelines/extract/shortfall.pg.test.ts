@@ -78,6 +78,19 @@ it.each<[object, Pagination | undefined, string]>([
   },
 );
 
+it('a round number of records beside a higher plain total fails, unless the total is their sum', async () => {
+  expect(await secondDay(() => ({ total: 704 }), undefined, 20)).toMatchObject({
+    state: 'failed',
+    error: expect.stringContaining('20 records arrived, but "total" is 704'),
+  });
+
+  const sum = records(20).reduce((total, { id }) => total + id, 0);
+  expect((await secondDay(() => ({ total: sum }), undefined, 20))?.report).toMatchObject({ added: 10 });
+  expect((await secondDay(() => ({ total: 704 }), { kind: 'none' }, 20))?.report).toMatchObject({
+    added: 10,
+  });
+});
+
 it.each<[string, (page: number) => object, Pagination | undefined]>([
   ['is an amount', () => ({ total: 1500, valorTotal: 1500 }), undefined],
   ['is an amount beside a page size', () => ({ total: 1500, limit: 4 }), pages],

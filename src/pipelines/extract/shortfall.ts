@@ -27,15 +27,34 @@ export const statedCounts = (earlier: StatedCounts | undefined, page: ParsedResp
   return counts;
 };
 
-/** A plain `total` may be an amount. It counts records if it stands beside a page size that the only page has filled. */
-const plainTotal = (page: ParsedResponse): [string, number][] => {
+/** Whether a number is the sum of one field of the records, in the same unit or as cents. */
+const isSumOf = (records: readonly unknown[], total: number): boolean => {
+  const sums = new Map<string, number>();
+  for (const { path, value } of records.flatMap((record) => membersOf(record))) {
+    sums.set(path, (sums.get(path) ?? 0) + (typeof value === 'object' ? 0 : Number(value)));
+  }
+  return [...sums.values()].some((sum) =>
+    [sum, sum * 100, sum / 100].some((each) => Math.abs(each - total) < 1),
+  );
+};
+
+/**
+ * A plain `total` may be an amount. It counts records if it stands beside a page size that the only page has filled.
+ * Without a declared pagination, it also does if the page has a round number of records, as an API's default page has,
+ * and they do not add up to it.
+ */
+const plainTotal = (page: ParsedResponse, pagination: Pagination | undefined): [string, number][] => {
+  const { records } = page;
   const members = envelopeOf(page);
   const isFull = members.some(
-    ({ name, value }) => isNamed(name, sizeNames) && wholeNumber(value) === page.records.length,
+    ({ name, value }) => isNamed(name, sizeNames) && wholeNumber(value) === records.length,
   );
-  return members.flatMap(({ path, name, value }): [string, number][] =>
-    isFull && isNamed(name, /^(total|count)$/) ? [[path, wholeNumber(value) ?? 0]] : [],
-  );
+  const isRound = !pagination && (records.length % 10 === 0 || records.length % 25 === 0);
+
+  return members
+    .filter(({ name }) => isNamed(name, /^(total|count)$/))
+    .map(({ path, value }): [string, number] => [path, wholeNumber(value) ?? 0])
+    .filter(([, total]) => isFull || (isRound && total > records.length && !isSumOf(records, total)));
 };
 
 export type ListRead = {
@@ -69,7 +88,7 @@ export const shortfallOf = (
   // `kind: 'none'` is the declared way to say that a higher total is not this list's.
   const totals = [
     ...counts.filter((count) => !isOfPages(count)),
-    ...(pages === 1 ? plainTotal(lastPage) : []),
+    ...(pages === 1 ? plainTotal(lastPage, pagination) : []),
   ];
   const [totalPath, total] =
     (pagination?.kind !== 'none' && totals.find(([, count]) => count > records)) || [];
