@@ -36,7 +36,7 @@ export const checkTableReaders = (config: Config): Promise<Finding> =>
       },
       {
         names: misspelt,
-        found: 'misspelt entries, whose tables are closed because they would lack masks:',
+        found: 'misspelt entries, whose tables are closed because they would lack protection:',
         advice: 'Give each entry the name of its table.',
       },
     ].filter(({ names }) => names.length > 0);

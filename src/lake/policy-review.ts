@@ -5,8 +5,8 @@ import type { Policies } from './iceberg/policy-schema.ts';
 import type { Lake } from './iceberg/table.ts';
 import { openConfiguredLake } from './open-lake.ts';
 import { factsOf, type GovernedTable, governedLake } from './policies/decide.ts';
+import { nearMissesOf } from './policies/misspelt-entries.ts';
 import { configuredPolicies, unmatchedEntries } from './policies/policies.ts';
-import { similarEntries } from './policies/reader-policy.ts';
 
 /** The findings of a policy review that need an operator's attention. */
 export type PolicyReview = {
@@ -21,7 +21,7 @@ export type PolicyReview = {
   readonly unreadable: readonly string[];
   /** Entries of LAKE_POLICIES that match no table. */
   readonly unmatched: readonly string[];
-  /** Those of them that are spelt almost like a table which lacks their masks, as `entry (table)`. */
+  /** Those of them that are spelt almost like a table which lacks their protection, as `entry (table)`. */
   readonly misspelt: readonly string[];
 };
 
@@ -34,17 +34,18 @@ const lacksReaders = ({ name, table, policy }: GovernedTable): boolean =>
 export const reviewPolicies = async (lake: Lake, policies: Policies): Promise<PolicyReview> => {
   const { governed: tables, unreadable } = await governedLake(lake, policies);
   const names = [...tables, ...unreadable].map(({ name }) => name);
+  const unmatched = unmatchedEntries(policies, names);
+  const known = new Map(tables.map(({ name, table }) => [name, factsOf(table)]));
 
   return {
     withoutReaders: tables.filter(lacksReaders).map(({ name }) => name),
     closed: tables.flatMap(({ name, policy }) => (policy.closed && !policy.isRaw ? [name] : [])),
     unreadable: unreadable.map(({ problem }) => problem),
-    unmatched: unmatchedEntries(policies, names),
-    misspelt: tables.flatMap(({ name, table, policy }) =>
-      similarEntries(policies, [name, factsOf(table)], policy)
-        .filter((entry) => !names.includes(entry))
-        .map((entry) => `${entry} (${name})`),
-    ),
+    unmatched,
+    misspelt: tables
+      .flatMap(({ name }) => nearMissesOf(policies, name, known))
+      .filter(({ entry }) => unmatched.includes(entry))
+      .map(({ entry, table }) => `${entry} (${table})`),
   };
 };
 

@@ -256,7 +256,7 @@ export const analystTests = (): void => {
     expect(await editor.locator('.cm-error').textContent()).toBe('vlor');
 
     await run(
-      "SELECT 'Agência número ' || i AS nome, count(DISTINCT documento) * i * 1000 AS total FROM gold.ordens, range(1, 21) t(i) GROUP BY i ORDER BY i DESC",
+      "SELECT 'Agência número ' || i AS nome, count(*) * i * 1000 AS total FROM gold.ordens, range(1, 21) t(i) WHERE documento <> '' GROUP BY i ORDER BY i DESC",
     );
     await page.getByText('a consulta comparou a máscara de documento').waitFor();
     expect(await page.getByRole('figure').count()).toBe(0);

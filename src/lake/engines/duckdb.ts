@@ -175,8 +175,11 @@ const prepare = async (
   const views = await planViews({ lake, connection, guard, snapshots, timeZone, sources }, statement);
   if (onNotices) {
     // Tracing a query takes several modules that `lastro sql` does not need.
-    const { findHiddenColumns, findMaskNotices } = await import('../policies/mask-notices.ts');
+    const { findHiddenColumns, findMaskNotices, refuseMaskedKeys } = await import(
+      '../policies/mask-notices.ts'
+    );
     const { findValueNotices } = await import('../policies/value-notices.ts');
+    refuseMaskedKeys(statement, sources);
     onNotices(
       distinctNotices([
         ...findMaskNotices(statement, sources),

@@ -12,9 +12,9 @@ const countsValues =
 
 /** The usual aggregates, whose arguments GROUP BY ALL does not group by. */
 const aggregate =
-  /^(any_value|arbitrary|arg_?(min|max)|(min|max)(_by)?|first|last|count|sum|avg|list|\w+agg)$/;
+  /^(any_value|arbitrary|arg_?(min|max)|(min|max)(_by)?|first|last|count(_star)?|sum|avg|list|\w+agg)$/;
 
-const isAggregate = (node: Node): boolean =>
+export const isAggregate = (node: Node): boolean =>
   node.class === 'WINDOW' || aggregate.test(lower(node.function_name));
 
 /** The expressions that a node tests as conditions. */
@@ -35,7 +35,7 @@ const conditionsOf = (node: Node): unknown[] => {
 };
 
 /** Splits conditions at AND and OR. */
-const termsOf = (conditions: unknown): Node[] =>
+export const termsOf = (conditions: unknown): Node[] =>
   nodes(conditions).flatMap((node) => (node.class === 'CONJUNCTION' ? termsOf(node.children) : [node]));
 
 /** The lists of expressions by which a node puts rows together. */
@@ -45,10 +45,10 @@ const groupingsOf = (node: Node): Node[][] => {
   return [...lists, isDistinct && node.children].map(nodes);
 };
 
-const groupsByAll = (node: Node): boolean => node.aggregate_handling === 'FORCE_AGGREGATES';
+export const groupsByAll = (node: Node): boolean => node.aggregate_handling === 'FORCE_AGGREGATES';
 
 /** Whether a query compares its whole result rows, as DISTINCT, UNION and EXCEPT do. */
-const comparesRows = (node: Node): boolean => {
+export const comparesRows = (node: Node): boolean => {
   if (node.type === 'SET_OPERATION_NODE')
     return !(node.setop_all && text(node.setop_type).startsWith('UNION'));
   return nodes(node.modifiers).some(
@@ -57,7 +57,7 @@ const comparesRows = (node: Node): boolean => {
 };
 
 /** Returns the nodes of expressions, without those in subqueries, which have their own scope, or under `skips`. */
-const ownNodes = (value: unknown, skips?: (node: Node) => boolean): Node[] => {
+export const ownNodes = (value: unknown, skips?: (node: Node) => boolean): Node[] => {
   if (Array.isArray(value)) return value.flatMap((each) => ownNodes(each, skips));
   if (!isNode(value) || skips?.(value)) return [];
   return [value, ...ownNodes(value.class === 'SUBQUERY' ? value.child : Object.values(value), skips)];

@@ -10,6 +10,7 @@ import { columnMaskSql, type RegexDialect } from './column-masks.ts';
 import { loadPolicy } from './decide.ts';
 import { builtInTables, missingColumnsMessage } from './policies.ts';
 import {
+  holdsCpfs,
   keyVariable,
   mayHoldOtherCodes,
   pseudonymArea,
@@ -49,8 +50,8 @@ const policyOfRead = async (
   if (reader.readsUndeclared)
     return loadPolicy(policies, [table, { schema, properties: read.properties, sequence }], read.find);
 
-  const { properties, find } = (await read.examined?.()) ?? read;
-  return loadReaderPolicy(policies, [table, { schema, properties, sequence }], find);
+  const { properties, ...lookup } = (await read.examined?.()) ?? read;
+  return loadReaderPolicy(policies, [table, { schema, properties, sequence }], lookup);
 };
 
 /**
@@ -105,6 +106,9 @@ export const guardTables =
       rows,
       hidden: masked.filter((field) => isNulled(field, personal.get(field.name))).map(({ name }) => name),
       pseudonyms: [...pseudonyms.keys()],
+      maskedCpfs: clear
+        ? []
+        : [...pseudonyms.values()].filter((field) => holdsCpfs(field, policy)).map(({ name }) => name),
       pseudonymArea: area,
       nullPseudonyms: isBuiltIn ? [] : ofCodes.map(([name]) => name),
       added: new Map(used.map(([name, field]) => [name, pseudonymSql(field, area)])),

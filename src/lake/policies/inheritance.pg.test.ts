@@ -374,6 +374,34 @@ describe('a policy file', () => {
     expect(await ask('FROM silver.metas', harmless)).toHaveLength(1);
   });
 
+  it.each([
+    ['silver.metsa', { area: 'id' }],
+    ['silver.metsa', { readers: 'admin' }],
+    ['silvr.*', { personal: { meta: 'hidden' } }],
+  ])('the misspelt entry %s with %j closes the table that it was meant for', async (name, entry) => {
+    const policies = await policiesOf({ [name]: { about: '', ...entry } });
+
+    expect(await ask('FROM silver.metas', policies)).toBe('refused');
+    expect((await reviewPolicies(fixture.lake, policies)).misspelt).toContain(`${name} (silver.metas)`);
+  });
+
+  it('a misspelt entry also closes the tables that are derived from its table', async () => {
+    await create('silver.salarios', ['id', 'valor'], `('1', '4')`, { owner: 'test', readers: 'lake' });
+    await build('gold.folha', 'SELECT id, valor FROM silver.salarios');
+    const policies = await policiesOf({ 'silver.salario': { about: '', personal: { valor: 'hidden' } } });
+
+    expect(await ask('FROM gold.folha')).toHaveLength(1);
+    expect(await ask('FROM gold.folha', policies)).toBe('refused');
+  });
+
+  it("an entry for next year's table, or for another short namespace, closes nothing", async () => {
+    await create('rh.metas_2026', ['id', 'meta'], `('1', '4')`, { owner: 'test', readers: 'lake' });
+    const entry = { about: '', personal: { meta: 'hidden' } };
+    const policies = await policiesOf({ '*': { about: '' }, 'rh.metas_2027': entry, 'ri.*': entry });
+
+    expect(await ask('FROM rh.metas_2026', policies)).toEqual([['1', '4']]);
+  });
+
   it('a policy on a silver table also masks its history and restricts its quarantine', async () => {
     const own = { owner: 'pipeline metas', readers: 'lake' } as const;
     await create('silver.metas_historico', ['id', 'meta'], `('1', '4')`, own);

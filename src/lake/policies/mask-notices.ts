@@ -1,8 +1,11 @@
+import { violation } from '../../shared/wording/violations/violations.ts';
 import { comparedNames, observeComparisons } from '../lineage/comparisons.ts';
 import { type Relation, UntraceableError } from '../lineage/expressions.ts';
 import { type Origin, originOf } from '../lineage/lineage.ts';
+import { observeSoleKeys } from '../lineage/sole-keys.ts';
 import { type Trace, traceQuery } from '../lineage/trace-query.ts';
 import { givenValue, type Statement } from '../query/duckdb-statement.ts';
+import { QueryError } from '../query/engine.ts';
 import type { MaskNotice, TableAccess, TableRead } from '../query/guard.ts';
 import { type Node, nodes, text } from '../query/parse-tree/node.ts';
 import { visibleCnpj } from './column-masks.ts';
@@ -127,4 +130,51 @@ export const findMaskNotices = (
   });
 
   return possible.length === 0 ? [] : possible.filter(comparisonTest(statement, sources));
+};
+
+/** Returns the keys of a query that have only masked columns and pseudonyms. It has none if it cannot be traced. */
+const soleKeysOf = ({ tree }: Statement, sources: ReadonlyMap<Node, QuerySource>): (readonly Origin[])[] => {
+  const keys: (readonly Origin[])[] = [];
+  const observeKeys = observeSoleKeys((key) => keys.push(key));
+  const limitWork = observeComparisons(() => {});
+
+  // A reader cannot correct the SQL of a view, so its own keys do not count.
+  const ofViews: Trace = {
+    conditions: new Set(),
+    matches: [],
+    relationOf: (node) => relationIn(sources, node, ofViews),
+  };
+  const observe: Trace['observe'] = (node, scope) => {
+    limitWork(node, scope);
+    observeKeys(node, scope);
+  };
+
+  try {
+    traceQuery(tree, { ...ofViews, observe });
+    return keys;
+  } catch (error) {
+    if (!(error instanceof UntraceableError)) throw error;
+    return [];
+  }
+};
+
+/** @throws QueryError if a query groups, counts or joins people by the mask of their CPF alone, which mixes them up */
+export const refuseMaskedKeys = (statement: Statement, sources: ReadonlyMap<Node, QuerySource>): void => {
+  const tables = [...sources.values()].filter((source) => 'table' in source);
+  const cpfs = tables.flatMap(({ table, access }) =>
+    (access.maskedCpfs ?? []).map((column) => ({ table, column })),
+  );
+  if (cpfs.length === 0) return;
+
+  const masked = new Set(
+    tables.flatMap(({ table, access }) => [...access.masks.keys()].map((column) => originOf(table, column))),
+  );
+  const origins = soleKeysOf(statement, sources)
+    .filter((key) => key.every((origin) => masked.has(origin)))
+    .flat();
+
+  const used = cpfs.find(({ table, column }) => origins.includes(originOf(table, column)));
+  if (used) {
+    throw new QueryError(violation('masked_key', { ...used, pseudonym: pseudonymName(used.column) }));
+  }
 };

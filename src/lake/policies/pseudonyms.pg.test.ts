@@ -154,22 +154,49 @@ describe('a pseudonym', () => {
   });
 });
 
+describe('a query that tells people apart by their masks alone', () => {
+  it.each([
+    'SELECT count(DISTINCT cpf) FROM an.t',
+    'SELECT count(DISTINCT cpf_numero), count(cpf_pseudonimo) FROM an.t',
+    'SELECT cpf, count(*) FROM an.t GROUP BY 1',
+    'SELECT cpf AS quem, count(*) FROM an.t GROUP BY ALL',
+    'SELECT count(*) FROM an.v GROUP BY quem',
+    'SELECT cpf FROM an.t UNION SELECT uf FROM an.t',
+    'SELECT count(*) FROM (SELECT DISTINCT cpf FROM an.t)',
+    'SELECT uf FROM an.t QUALIFY row_number() OVER (PARTITION BY cpf) = 1',
+    'SELECT count(*) FROM an.t a JOIN an.t b USING (cpf)',
+    "SELECT count(*) FROM an.t a LEFT JOIN an.v b ON a.cpf = b.quem AND b.uf = 'SP'",
+    'SELECT count(*) FROM an.t a, an.v b WHERE a.cpf = b.quem',
+    'SELECT uf FROM an.t WHERE cpf IN (SELECT quem FROM an.v)',
+  ])('is refused, and is told the pseudonym: %s', async (sql) => {
+    await expect(run(sql)).rejects.toMatchObject({
+      message: expect.stringMatching(/cpf(_numero)?_pseudonimo/),
+      mistake: { code: 'masked_key' },
+    });
+  });
+
+  it('runs under a grant', async () => {
+    const sql = "SELECT count(DISTINCT cpf) FROM an.t WHERE uf = 'PJ'";
+
+    expect((await run(sql, { granted: true })).values).toEqual([2]);
+  });
+});
+
 describe('the notice of a masked column', () => {
   it.each([
-    'SELECT count(*) FROM an.t a JOIN an.t b USING (cpf)',
+    'SELECT uf, cpf, count(*) FROM an.t GROUP BY ALL',
+    'SELECT length(cpf), count(*) FROM an.t GROUP BY 1',
+    'SELECT count(*) FROM an.t a JOIN an.t b USING (uf, cpf)',
+    'SELECT count(*) FROM an.t a JOIN an.t b ON a.uf = b.uf WHERE a.cpf = b.cpf',
+    "SELECT uf FROM an.t JOIN (SELECT '11222333000181' AS cpf) USING (cpf)",
     `SELECT uf FROM an.t WHERE cpf = '${cpf}'`,
     `SELECT uf FROM an.t WHERE cpf IN ('11222333000181', '${cpf}')`,
     "SELECT uf FROM an.t WHERE cpf = '00000000000191'",
     "SELECT uf FROM an.t WHERE cpf <> '11222333000181'",
-    'SELECT count(DISTINCT cpf) FROM an.t',
-    'SELECT cpf, count(*) FROM an.t GROUP BY 1',
     'SELECT cpf.trim(), count(*) FROM an.t GROUP BY ALL',
     'WITH c AS (SELECT upper(cpf) AS x FROM an.t) SELECT DISTINCT x FROM c',
-    'SELECT cpf FROM an.t UNION SELECT uf FROM an.t',
     "SELECT 1 WHERE 'x' IN (SELECT cpf FROM an.t)",
-    'SELECT uf FROM an.t QUALIFY row_number() OVER (PARTITION BY cpf) = 1',
     "SELECT count(*) FILTER (cpf LIKE '0%') FROM an.t",
-    'SELECT count(*) FROM an.v GROUP BY quem',
     'SELECT count(DISTINCT x) FROM (SELECT cpf AS x FROM an.t TABLESAMPLE 5)',
   ])('is given for %s', async (sql) => {
     expect((await run(sql)).notices).toMatchObject([

@@ -44,6 +44,13 @@ const mayHoldCpfs = ({ name, type }: Field, policy: TablePolicy): boolean => {
 export const mayHoldOtherCodes = ({ name }: Field, policy: TablePolicy): boolean =>
   policy.personal.get(name.toLowerCase())?.via !== undefined || !holdsDocuments(name, policy);
 
+/** Whether a masked column is known to have CPFs. One that is named only for CNPJs has none, unless some were found. */
+export const holdsCpfs = (field: Field, policy: TablePolicy): boolean => {
+  const name = field.name.toLowerCase();
+  const isOfCompanies = name.includes('cnpj') && !name.includes('cpf') && !policy.foundCpfs?.includes(name);
+  return !isOfCompanies && !mayHoldOtherCodes(field, policy);
+};
+
 /** Returns the masked columns that have a pseudonym, by its name. A stored column of that name takes precedence. */
 export const pseudonymColumns = (
   policy: TablePolicy,

@@ -3,20 +3,15 @@
  * first examines a table that no commit has examined.
  */
 
-import { editDistance } from '../../shared/edit-distance.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { maskText } from '../../shared/mask.ts';
 import { shownAs } from '../../shared/personal-columns.ts';
 import { formatTableName } from '../iceberg/catalog.ts';
 import { parsePersonal, type TableFacts } from '../iceberg/governance.ts';
 import type { Policies } from '../iceberg/policy-schema.ts';
-import {
-  masksAmong,
-  masksChange,
-  type RememberedMasks,
-  rememberedMasks,
-} from '../iceberg/remembered-masks.ts';
+import { masksChange, type RememberedMasks, rememberedMasks } from '../iceberg/remembered-masks.ts';
 import type { Lake, Table } from '../iceberg/table.ts';
+import { listTables } from '../iceberg/tables.ts';
 import { inspectTable, isUnreadable, surveyTables, type UnreadableTable } from '../iceberg/unreadable.ts';
 import { isOrderList } from '../layouts/order-list.ts';
 import { sideTableOf } from '../layouts/side-tables.ts';
@@ -32,8 +27,9 @@ import {
   type Versions,
 } from './decide.ts';
 import { readerMasksOf } from './found-masks.ts';
-import { builtInTables } from './policies.ts';
-import { mergePersonal, protectionOf, type TablePolicy } from './table-policy.ts';
+import { type NearMiss, upstreamNearMisses } from './misspelt-entries.ts';
+import { builtInTables, unmatchedEntries } from './policies.ts';
+import { mergePersonal, type TablePolicy } from './table-policy.ts';
 
 /** What this process has found in each unexamined table, with the state of the table that it looked at. */
 const examinations = new Map<
@@ -77,38 +73,15 @@ const examinedFinder =
     return table && factsOf(await examinedTable(lake, table).catch(() => table), versions);
   };
 
-/** Returns the policy entries that are spelt almost like a table, and mask columns that it shows in clear. */
-export const similarEntries = (
-  { tables, builtIn }: Policies,
-  [table, { schema }]: Named,
-  policy: TablePolicy,
-): string[] => {
-  if (!builtIn || table in tables) return [];
-
-  const columns = schema.fields.map(({ name }) => name.toLowerCase());
-  return Object.entries(tables).flatMap(([name, { personal }]) => {
-    if (
-      name.endsWith('*') ||
-      name in builtIn.tables ||
-      editDistance(name.toLowerCase(), table.toLowerCase()) > 2
-    )
-      return [];
-
-    const masked = Object.keys(masksAmong(parsePersonal(personal)));
-    const fits = masked.every((column) => columns.includes(column));
-    return fits && masked.some((column) => !protectionOf(policy, column)) ? [name] : [];
-  });
-};
-
 type Named = readonly [table: string, facts: TableFacts];
 
-/** @param misspelt an entry that is spelt almost like the table, and matches none */
-const forReaders = (policies: Policies, policy: TablePolicy, misspelt: string | undefined): TablePolicy => {
+/** @param misspelt an entry that matches no table, and is spelt almost like this one or one of its sources */
+const forReaders = (policies: Policies, policy: TablePolicy, misspelt: NearMiss | undefined): TablePolicy => {
   const found = readerMasksOf(policy).map(
     ([column, { kind }]) => [column, { shown: shownAs(column, kind) }] as const,
   );
-  const intended = parsePersonal(policies.tables[misspelt ?? '']?.personal ?? {});
-  if (found.length + intended.length === 0) return policy;
+  const intended = parsePersonal(policies.tables[misspelt?.entry ?? '']?.personal ?? {});
+  if (found.length === 0 && !misspelt) return policy;
 
   const masked = {
     ...policy,
@@ -126,7 +99,7 @@ const forReaders = (policies: Policies, policy: TablePolicy, misspelt: string | 
     ? masked
     : close(
         masked,
-        `the entry ${misspelt} of LAKE_POLICIES matches no table, and is spelt almost like this one; correct its name`,
+        `the entry ${misspelt.entry} of LAKE_POLICIES matches no table, and is spelt almost like ${misspelt.table}; correct its name`,
       );
 };
 
@@ -134,27 +107,38 @@ const forReaders = (policies: Policies, policy: TablePolicy, misspelt: string | 
 export const loadReaderPolicy = async (
   policies: Policies,
   named: Named,
-  find: (name: string) => Promise<TableFacts | null>,
+  { find, tableNames }: Pick<TableRead, 'find' | 'tableNames'>,
 ): Promise<TablePolicy> => {
-  const policy = await loadPolicy(policies, named, find);
+  const known = new Map([named]);
+  const policy = await loadPolicy(policies, named, async (name) => {
+    const facts = await find(name);
+    if (facts) known.set(name, facts);
+    return facts;
+  });
 
-  for (const entry of similarEntries(policies, named, policy)) {
-    if (!(await find(entry))) return forReaders(policies, policy, entry);
+  const matchesNoTable = async (entry: string): Promise<boolean> =>
+    entry.endsWith('*')
+      ? tableNames !== undefined && unmatchedEntries(policies, await tableNames()).includes(entry)
+      : !(await find(entry));
+
+  for (const miss of upstreamNearMisses(policies, named[0], known)) {
+    if (await matchesNoTable(miss.entry)) return forReaders(policies, policy, miss);
   }
   return forReaders(policies, policy, undefined);
 };
 
 /** `decidePolicy` for a reader. `known` must have all the lake's tables, examined. */
 export const decideReaderPolicy = (policies: Policies, table: string, known: KnownTables): TablePolicy => {
-  const policy = decidePolicy(policies, table, known);
-  const facts = known.get(table);
-  const similar = facts ? similarEntries(policies, [table, facts], policy) : [];
-  return forReaders(
-    policies,
-    policy,
-    similar.find((entry) => !known.has(entry)),
+  const misspelt = upstreamNearMisses(policies, table, known).find(({ entry }) =>
+    unmatchedEntries(policies, [...known.keys()]).includes(entry),
   );
+  return forReaders(policies, decidePolicy(policies, table, known), misspelt);
 };
+
+const lookupIn = (lake: Lake, versions: Versions): Pick<TableRead, 'find' | 'tableNames'> => ({
+  find: examinedFinder(lake, versions),
+  tableNames: async () => (await listTables(lake)).map(formatTableName),
+});
 
 /** `policyOfTable` for a reader. */
 export const readerPolicy = async (
@@ -164,7 +148,7 @@ export const readerPolicy = async (
   versions: Versions = 'current',
 ): Promise<TablePolicy> => {
   const facts = factsOf(await examinedTable(lake, table), versions);
-  return loadReaderPolicy(policies, [formatTableName(table.name), facts], examinedFinder(lake, versions));
+  return loadReaderPolicy(policies, [formatTableName(table.name), facts], lookupIn(lake, versions));
 };
 
 /** `governedLake` for a reader, with the examined facts of all tables. One that cannot be examined is unreadable. */
@@ -204,5 +188,5 @@ export const examinedRead =
   (lake: Lake, table: Table, versions: Versions): TableRead['examined'] =>
   async () => ({
     properties: (await examinedTable(lake, table)).metadata.properties,
-    find: examinedFinder(lake, versions),
+    ...lookupIn(lake, versions),
   });

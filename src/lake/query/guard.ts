@@ -23,8 +23,10 @@ export type TableRead = {
    * Looks up another table by name, so that the guard can inspect the tables that this one is derived from.
    */
   readonly find: (name: string) => Promise<TableFacts | null>;
+  /** Lists the lake's tables. */
+  readonly tableNames?: () => Promise<readonly string[]>;
   /** Gives `properties` and `find` with the masks of personal data that no commit has examined. It may read rows. */
-  readonly examined?: () => Promise<Pick<TableRead, 'properties' | 'find'>>;
+  readonly examined?: () => Promise<Pick<TableRead, 'properties' | 'find' | 'tableNames'>>;
 };
 
 /** The rows and columns of a table that a caller may see. */
@@ -37,6 +39,8 @@ export type TableAccess = {
   readonly hidden?: readonly string[];
   /** The names of the table's pseudonym columns, used or not. */
   readonly pseudonyms?: readonly string[];
+  /** The masked columns that are known to have CPFs, and that have a pseudonym. */
+  readonly maskedCpfs?: readonly string[];
   /** The pseudonyms that the query uses although their columns may have other codes than CPFs. */
   readonly nullPseudonyms?: readonly string[];
   /** The area whose pseudonyms the caller gets. */

@@ -35,7 +35,8 @@ export const fileBesideTransformsNotice = defineNotice({
 
 export const policyUnmatchedNotice = defineNotice({
   code: 'plans.policy_unmatched',
-  harmlessBecause: 'The entry applies to no table, and it takes effect once a table has that name.',
+  harmlessBecause:
+    'A table that is spelt almost like the entry, and lacks its protection, is closed until the name is corrected.',
   message: ({ name, meant }: { name: string; meant: string | undefined }) =>
     `${name} matches no table; ${meant ? `did you mean ${meant}?` : 'correct or remove the entry'}`,
 });

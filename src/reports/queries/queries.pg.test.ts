@@ -118,7 +118,7 @@ describe("a query's report", () => {
 
   it('has the notice of a compared mask in its status, and not in its file', async () => {
     const report = await produce(tokens.colleague, {
-      sql: 'SELECT count(DISTINCT cpf) AS n FROM loja.pagamentos',
+      sql: "SELECT count(*) AS n FROM loja.pagamentos WHERE cpf <> ''",
     });
 
     expect(report.notices).toMatchObject([{ column: 'cpf', pseudonym: 'cpf_pseudonimo' }]);
@@ -126,7 +126,8 @@ describe("a query's report", () => {
   });
 
   it('ends a workbook of several sheets with the notices', async () => {
-    const sql = 'SELECT count(DISTINCT cpf) AS n FROM loja.pagamentos WHERE valor BETWEEN $minimo AND 5.000';
+    const sql =
+      "SELECT count(*) AS n FROM loja.pagamentos WHERE cpf <> '' AND valor BETWEEN $minimo AND 5.000";
     const report = await produce(
       tokens.colleague,
       { sql, parameters: payments.parameters },

@@ -47,6 +47,12 @@ export const queryViolations = {
     en: 'this PIVOT needs its values listed, as in PIVOT t ON ano IN (2025, 2026) USING sum(valor)',
     pt: 'Liste os valores do PIVOT, como em PIVOT t ON ano IN (2025, 2026) USING sum(valor)',
   },
+  masked_key: withParams<{ table: string; column: string; pseudonym: string }>({
+    en: ({ table, column, pseudonym }) =>
+      `${table}.${column} is masked for you, and different people have the same mask; group, count or join by ${pseudonym} of that table instead`,
+    pt: ({ table, column, pseudonym }) =>
+      `Pessoas diferentes têm a mesma máscara em ${column}. Para agrupar, contar ou juntar, use ${pseudonym}, de ${table}`,
+  }),
   not_a_query: {
     en: 'expected a query (SELECT, WITH, VALUES, DESCRIBE or SUMMARIZE), found another statement; the lake is read-only here',
     pt: 'Aqui os dados só são lidos. Comece com SELECT ou WITH',
