@@ -383,6 +383,7 @@ export {
 export {
   type FeedbackHooks,
   refreshTransforms,
+  SourceFailedError,
   type TableOutcome,
   type TransformDeps,
   type Valid as ValidNode,

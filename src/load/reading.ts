@@ -7,7 +7,7 @@ import { distinctNotices, type Notice } from '../shared/notice.ts';
 import { refuseMovedCorrections, refuseSuccessors } from './changed-files/successors.ts';
 import { describeInput, type Input, type SourceFile } from './inputs/input.ts';
 import { learnFrom, withTypes } from './inputs/learn.ts';
-import { withPartitions } from './inputs/partitions.ts';
+import { refuseEqualPartitions, withPartitions } from './inputs/partitions.ts';
 import { selectKeyed, type UnchangedFiles } from './inputs/precedence.ts';
 import { planRenames, renameNotices, withRenames } from './inputs/renames.ts';
 import { type Repeated, splitRepeated } from './inputs/repeated.ts';
@@ -161,6 +161,7 @@ export const selectFiles = async (
   const { fresh, repeated, replacement } = request.replaceBy
     ? selectReplacing(work, recipe, current, heldBack)
     : { ...(keyed ?? splitRepeated(request, target.loaded, current)), replacement: undefined };
+  if (!request.key && !request.replaceBy) refuseEqualPartitions(work, recipe, { files: current, fresh });
   if (fresh.length > 0) requireMode(request, target.memory);
   if (modeOf(request) === 'append' && !request.force) await refuseSuccessors(work, recipe, { files, fresh });
   if (replacement) refuseMovedCorrections(work, recipe, { files, fresh }, replacement.columns);

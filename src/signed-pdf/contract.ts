@@ -56,7 +56,7 @@ export type Holder = {
   name: string | null;
 };
 
-/** Starts the doubt or caveat about a missing CRL. */
+/** Starts the doubt or caveat about a missing CRL. Stored checks have their caveats only as text, so it must not change. */
 export const revocationCaveat = 'Revocation was not checked';
 
 /** The causes of `indeterminate` that a person may be able to accept. */

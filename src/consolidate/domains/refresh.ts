@@ -5,6 +5,7 @@ import {
   isTracked,
   type PartitionReport,
   refreshTransforms,
+  SourceFailedError,
   type TransformDeps,
   transformGraph,
 } from '../../lake/lake.ts';
@@ -35,12 +36,6 @@ export type RefreshedDomains = {
   /** A notice for each domain that keeps its rows for now, by table. */
   readonly waiting: ReadonlyMap<string, Notice>;
   readonly failures: string[];
-};
-
-/** The message of a domain that reads a failed one ends with that domain's message, which is already in the list. */
-const withoutEarlierCause = (message: string, _: number, all: readonly string[]): string => {
-  const cause = all.findLast((other) => message.endsWith(`: ${other}`));
-  return cause === undefined ? message : message.slice(0, -`: ${cause}`.length);
 };
 
 /** @param runId the run that changed the events, if any */
@@ -87,5 +82,10 @@ export const refreshDomains = async (
       deps.notice?.(domainAlertNotice({ alert: printable(`${table}: ${alertText(alert)}`) }));
     }
   }
-  return { ...refreshed, failures: outcomes.flatMap(({ error }) => error ?? []).map(withoutEarlierCause) };
+
+  // The error of a failed source is already in the list.
+  const failures = outcomes.flatMap(({ error, cause }) =>
+    cause instanceof SourceFailedError ? cause.summary : (error ?? []),
+  );
+  return { ...refreshed, failures };
 };

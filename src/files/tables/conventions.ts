@@ -117,10 +117,16 @@ export const chooseConvention = <Choice extends string>(
     .sort((a, b) => (a?.line ?? 0) - (b?.line ?? 0));
   const example = later ?? ambiguous;
   const cause = earlier
-    ? `is written differently from ${quoted(earlier.text)} on line ${earlier.line}`
+    ? `is written differently from ${quoted(earlier.text)}`
     : `can be read in two ways${known ? ", and the file is not written like the table's earlier ones" : ''}`;
-  const problem = `${quoted(example?.text ?? '')} in column ${quoted(where.title)} ${cause}; ${advice}`;
-  throw new FileError('ambiguous', { name: where.name, line: example?.line }, problem);
+  const problem = (place: string): string =>
+    `${quoted(example?.text ?? '')} in column ${quoted(where.title)} ${cause}${place}; ${advice}`;
+  throw new FileError(
+    'ambiguous',
+    { name: where.name, line: example?.line },
+    problem(earlier ? ` on line ${earlier.line}` : ''),
+    problem(''),
+  );
 };
 
 export type ProfiledColumn = {

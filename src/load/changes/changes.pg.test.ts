@@ -72,6 +72,17 @@ describe('column type widening', () => {
     expect((await put('w.twice', 'id;n\n1;3,50\n', '--key', 'id')).notices.join()).toContain('so 1 are gone');
   });
 
+  it('an upsert stops if its key would merge most of the rows that it matches', async () => {
+    await put('w.instalments', 'id;n\n1;1\n1;2\n1;3\n');
+    const upsert = (...flags: string[]) => put('w.instalments', 'id;n\n1;4\n', '--key', 'id', ...flags);
+
+    await expect(upsert()).rejects.toThrow(/3 rows would become 1.*--max-shrink 100%/);
+    expect(await all('w.instalments')).toHaveLength(3);
+
+    await upsert('--max-shrink', '100%');
+    expect(await all('w.instalments')).toHaveLength(1);
+  });
+
   it('a load does not widen a type that was set with --type', async () => {
     await put('w.stated', 'id;n\n1;1\n', '--type', 'n=long');
     expect(await put('w.stated', 'id;n\n2;007\n3;1,5\n')).toMatchObject({ rows: 1, quarantined: 1 });
@@ -88,7 +99,7 @@ describe('column type widening', () => {
       pool: t.database.pool,
     });
     await setProperties(lake, 'w.old', { 'lastro.recipe': null }).finally(close);
-    await expect(put('w.old', 'id;n\n2;1,5\n')).rejects.toThrow('Pass --evolve');
+    await expect(put('w.old', 'id;n\n2;1,5\n')).rejects.toThrow('pass --evolve to widen it');
     await expect(put('w.old', 'id;n\n02;1\n')).rejects.toThrow(
       'pass --evolve to make it text, or --type id=long',
     );

@@ -23,14 +23,10 @@ const checkRejects = ({ request, target }: Work, files: readonly FileSummary[]):
   const [first] = bad?.rejects ?? [];
   if (!bad || !first) return;
 
-  // Other errors have the reason `value` too.
-  const hasWrongType = first.reason === 'value' && first.message.includes(': expected ');
-  const lead = target.keepsTypes
-    ? 'Pass --evolve to widen the column, or see'
-    : 'If the column needs another type:';
+  const widen = target.keepsTypes ? 'pass --evolve to widen it, or see ' : '';
   const remedy =
-    hasWrongType && target.columns.length > 0
-      ? `. ${lead} lastro table alter ${table} --type COLUMN=TYPE`
+    first.reason === 'value' && target.columns.length > 0
+      ? `. If the column needs another type: ${widen}lastro table alter ${table} --type COLUMN=TYPE`
       : '';
 
   const share = `${bad.quarantined} of ${plainCount(bad.quarantined + bad.rows, 'row does', 'rows do')} not fit`;

@@ -23,9 +23,9 @@ export const columnFromFoldersNotice = defineNotice({
 export const foldersNotStoredNotice = defineNotice({
   code: 'load.folders_not_stored',
   harmlessBecause:
-    'The table keeps the columns that it was created with, and the summary lists each file that counts as loaded.',
+    'The table keeps its columns, and an append stops before it skips a file that equals one in another such folder.',
   message: ({ table, name }: { table: string; name: string }) =>
-    `${table} has no column for the folders ${name}=…, so equal files in them count as one; --partitions adds it, as null in earlier rows`,
+    `${table} has no column for the folders ${name}=…; --partitions adds it, as null in earlier rows`,
 });
 
 export const removedLineStaysNotice = defineNotice({

@@ -35,7 +35,12 @@ it('a folder is a column, and equal days are each loaded once, by whichever path
 it('an existing table gains the column only on request, and loads no file twice', async () => {
   await putDays('antiga', 5, 6);
   await load('antiga', '--no-partitions');
-  expect(await load('antiga')).toMatchObject({ rows: 0, notices: [expect.stringContaining('--partitions')] });
+  await expect(load('antiga')).rejects.toThrow(/dt=2026-12-06.*--partitions.*--no-partitions/);
+  expect(await load('antiga', '--no-partitions')).toMatchObject({ rows: 0 });
+  expect(await t.load(join(t.folder, 'antiga/dt=2026-12-05'), 'p.antiga')).toMatchObject({
+    rows: 0,
+    notices: [expect.stringContaining('--partitions')],
+  });
 
   await load('antiga', '--partitions');
   expect(await daysOf('antiga')).toEqual([6, null]);

@@ -1,4 +1,5 @@
 import { type DataFile, partitionsOf } from '../../files/files.ts';
+import { ExpectedError } from '../../platform/errors.ts';
 import { followRecipe, nameIn } from '../recipe/follow.ts';
 import { optionsFor } from '../recipe/options.ts';
 import { partColumn } from '../recipe/origin.ts';
@@ -67,4 +68,40 @@ export const withPartitions = async (work: Work, files: readonly DataFile[]): Pr
       notices.push(foldersNotStoredNotice({ table: request.table, name }));
   }
   return { ...recipe, columns };
+};
+
+/**
+ * Equal files in `dt=1` and `dt=2` may be two days or one copy. A table without a column for those folders would store
+ * only the first, so the user must say which it is.
+ * @throws ExpectedError if a file that is not `fresh` equals only files in such other folders
+ */
+export const refuseEqualPartitions = (
+  { request, target }: Work,
+  recipe: Recipe,
+  { files, fresh }: { readonly files: readonly SourceFile[]; readonly fresh: readonly SourceFile[] },
+): void => {
+  if (request.partitions !== undefined || target.columns.length === 0) return;
+
+  const isUnstored = (key: string): boolean => {
+    const name = partColumn(recipe, key);
+    return !columnIn(recipe, name) && !columnIn(recipe, nameIn(recipe, name));
+  };
+  const kept = [...(request.replace ? [] : target.loaded), ...fresh];
+  const byContent = Map.groupBy(kept, ({ fingerprint }) => fingerprint);
+
+  for (const { name, fingerprint } of files) {
+    const folders = [...partitionsOf(recordedName(name))].filter(([key]) => isUnstored(key));
+    const isElsewhere = (other: { readonly name: string }): boolean => {
+      const values = partitionsOf(recordedName(other.name));
+      return folders.some(([key, value]) => values.has(key) && values.get(key) !== value);
+    };
+
+    const equal = folders.length > 0 ? byContent.get(fingerprint) : undefined;
+    if (equal?.every(isElsewhere)) {
+      throw new ExpectedError(
+        `${name} has the content of a file in another folder, and ${request.table} has no column for those folders, so nothing was loaded. To add the column and load the file, pass --partitions. If the file is a copy, pass --no-partitions`,
+        1,
+      );
+    }
+  }
 };

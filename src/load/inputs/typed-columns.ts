@@ -14,7 +14,7 @@ import { allRows, type DuckSession, quoteText } from '../../platform/duckdb/sess
 import { FileError } from '../../platform/io/file-error.ts';
 import type { NamedColumn } from '../recipe/recipe.ts';
 import type { TypedFile } from '../sources/typed-files.ts';
-import { problemOf, writtenValues } from '../sources/written-values.ts';
+import { writtenValues } from '../sources/written-values.ts';
 import { losesValue } from './conversions.ts';
 
 /** A file's column with the type that the table needs for it. */
@@ -107,7 +107,7 @@ const withWritten = async (
     options,
     { separator: ',' },
   ).catch((error: unknown) => {
-    throw error instanceof FileError ? new FileError(error.code, file, problemOf(error)) : error;
+    throw error instanceof FileError ? new FileError(error.code, file, error.problem) : error;
   });
   const joined = `${typed.relation} t LEFT JOIN ${values} v ON ${text} = v.text`;
   const misfits = `c${at} IS NOT NULL AND v.text IS NULL`;

@@ -81,6 +81,19 @@ describe('recipe conventions', () => {
     expect(notices.join()).toContain('stored with punctuation');
     expect(await t.rows('FROM r.cpf')).toEqual([['900.000.301-63', '20.00']]);
   });
+
+  it('a load stops before it stores a CPF again that a table of both spellings has in the other one', async () => {
+    await put('r.mixed', 'cpf;renda\n900.000.301-63;10,00\n52998224725;10,00\n');
+    const upsert = (row: string, ...flags: string[]) =>
+      put('r.mixed', `cpf;renda\n${row}\n`, '--key', 'cpf', ...flags);
+
+    await expect(upsert('90000030163;20,00')).rejects.toThrow(/other spelling.*--replace/);
+    expect(await upsert('52998224725;30,00')).toMatchObject({ rows: 1, updated: 1 });
+    expect(await t.rows('SELECT renda FROM r.mixed ORDER BY 1')).toEqual([['10.00'], ['30.00']]);
+
+    await upsert('900.000.301-63;10,00\n52998224725;30,00', '--replace');
+    expect(await upsert('90000030163;20,00')).toMatchObject({ rows: 1, updated: 1 });
+  });
 });
 
 describe('a recipe in a file', () => {

@@ -53,7 +53,3 @@ export const writtenValues = async (
   if (!column) throw new Error(`expected the column ${name}`);
   return { column, values: `(SELECT text, c1 AS value FROM ${texts} JOIN ${staged.relation} s ON id = c0)` };
 };
-
-/** The message of an error of `writtenValues`, without the name and lines of its temporary file. */
-export const problemOf = ({ message }: Error): string =>
-  message.replace(/^.*?: /, '').replace(/ on line \d+/, '');

@@ -4,8 +4,10 @@
 import { documentOfTitle } from '../../files/files.ts';
 import { findTable, planFiles, scanRanges } from '../../lake/lake.ts';
 import { allRows, quoteName, quoteText } from '../../platform/duckdb/session.ts';
+import { ExpectedError } from '../../platform/errors.ts';
+import { counted } from '../../shared/wording/counted.ts';
 import type { Work } from '../work.ts';
-import { keyRespelledNotice, keySpellingsMixedNotice } from './notices.ts';
+import { keyRespelledNotice } from './notices.ts';
 
 const shapes = {
   cpf: {
@@ -55,6 +57,31 @@ const spellingOfTable = async (work: Work, name: string, shape: Shape): Promise<
 };
 
 /**
+ * For a table that has both spellings.
+ * @param values a query of the arriving keys, as `v`
+ * @throws ExpectedError if one of them is stored in the other spelling, so that its row would not be updated
+ */
+const refuseOtherSpelling = async (work: Work, name: string, values: string): Promise<void> => {
+  const { deps, request, session } = work;
+  const table = await findTable(deps.lake, request.table);
+  if (!table) return;
+
+  using stored = await scanRanges({ ...deps, session }, await planFiles(deps.lake, table));
+  const [found] = await allRows(
+    session.connection,
+    `SELECT count(DISTINCT v) AS count FROM (${values}) JOIN (SELECT ${quoteName(name)}::VARCHAR AS w FROM ${stored.relation})
+     ON translate(v, './-', '') = translate(w, './-', '') AND v <> w`,
+  );
+  const count = Number(found?.['count']);
+  if (count > 0) {
+    throw new ExpectedError(
+      `${request.table} has ${name} both with and without punctuation, and has ${counted(count, 'key')} of this load in the other spelling, so nothing was loaded. To store one spelling, load all of the table's files again with --key and --replace`,
+      1,
+    );
+  }
+};
+
+/**
  * If the key `name` is a CPF or CNPJ, returns `relation` with `column` converted to the table's format for
  * that key. A table without such keys takes the format of the rows for which `isLeading` is true.
  */
@@ -77,7 +104,7 @@ export const respelled = async (
   const spelling =
     work.spellings.get(name) ?? (await spellingOfTable(work, name, shape)) ?? (await firstSpelling());
   work.spellings.set(name, spelling);
-  if (spelling === 'mixed') work.notices.push(keySpellingsMixedNotice({ name }));
+  if (spelling === 'mixed') await refuseOtherSpelling(work, name, `SELECT ${column} AS v FROM ${relation}`);
   if (spelling === 'mixed' || spelling === own) return relation;
   work.notices.push(keyRespelledNotice({ name, spelling }));
   const value =

@@ -1,14 +1,6 @@
 import { defineNotice } from '../../shared/notice.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 
-export const keySpellingsMixedNotice = defineNotice({
-  code: 'load.key_spellings_mixed',
-  harmlessBecause:
-    'The table already had both spellings, so each key is stored as its file wrote it, and no row is lost.',
-  message: ({ name }: { name: string }) =>
-    `the table has ${name} both with and without punctuation; these count as different keys`,
-});
-
 export const keyRespelledNotice = defineNotice({
   code: 'load.key_respelled',
   harmlessBecause: 'Only the punctuation changes, so that the same document stays one key.',
@@ -32,7 +24,8 @@ export const recipeTypeNotAppliedNotice = defineNotice({
 
 export const duplicateKeysReplacedNotice = defineNotice({
   code: 'load.duplicate_keys_replaced',
-  harmlessBecause: "The user's key allows one row for each value, and a rollback brings the others back.",
+  harmlessBecause:
+    "The user's key allows one row for each value, a key that merges most of its rows stops the load, and a rollback brings them back.",
   message: ({ surplus }: { surplus: number }) =>
     `the table had several rows with the same key; one row replaces them, so ${surplus} are gone`,
 });

@@ -2,7 +2,7 @@ import type { ColumnType, InspectOptions } from '../../files/files.ts';
 import { type DuckSession, quoteName } from '../../platform/duckdb/session.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { FileError } from '../../platform/io/file-error.ts';
-import { problemOf, writtenValues } from '../sources/written-values.ts';
+import { writtenValues } from '../sources/written-values.ts';
 
 /**
  * Returns the rows of `relation` with one text column parsed into `type`, as a load would parse it.
@@ -26,7 +26,7 @@ export const typedText = async (
     return `(SELECT t.* REPLACE (v.value AS ${text}) FROM ${relation} t LEFT JOIN ${values} v ON t.${text} = v.text)`;
   } catch (error) {
     if (!(error instanceof FileError)) throw error;
-    throw new ExpectedError(`${name} cannot become ${type}, so nothing was changed: ${problemOf(error)}`, 1, {
+    throw new ExpectedError(`${name} cannot become ${type}, so nothing was changed: ${error.problem}`, 1, {
       cause: error,
     });
   }

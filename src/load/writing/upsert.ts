@@ -1,5 +1,8 @@
 import { type Change, openUpsert, streamDataFiles, type Table } from '../../lake/lake.ts';
 import { allRows, quoteName } from '../../platform/duckdb/session.ts';
+import { ExpectedError } from '../../platform/errors.ts';
+import { shrinksTooMuch } from '../../shared/completeness.ts';
+import { counted } from '../../shared/wording/counted.ts';
 import { requirePrecedence, type UnchangedFiles } from '../inputs/precedence.ts';
 import type { Schema } from '../inputs/schema.ts';
 import type { Work } from '../work.ts';
@@ -140,6 +143,12 @@ export const upsertChange = async (
   const add = await completed([{ rows: stored, names }]);
   const updated = await count(`(SELECT DISTINCT ${keyList} FROM ${matched})`);
   const surplus = (await count(matched)) - updated;
+  if (!request.force && shrinksTooMuch(updated + surplus, updated, request.maxShrink)) {
+    throw new ExpectedError(
+      `${key.join(', ')} does not identify the rows of ${request.table}: ${counted(updated + surplus, 'row')} would become ${updated}, so nothing was loaded. Add the missing columns to --key. If the rows are versions of each other, pass --max-shrink 100%`,
+      1,
+    );
+  }
   if (surplus > 0) notices.push(duplicateKeysReplacedNotice({ surplus }));
   step(`writing ${request.table}`, 'statement');
   if (upsert) return { change: await upsert.write({ add, streaming: true }), rows, updated };

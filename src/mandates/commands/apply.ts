@@ -47,6 +47,13 @@ export const applyCommand = (
   return store(context, { name, entries, folder: dirname(file) }, options);
 };
 
+const columnsIgnoredNotice = defineNotice({
+  code: 'mandates.columns_ignored',
+  harmlessBecause:
+    'A column that suggests a ceiling, a date or a restriction stops the import until the user maps or ignores it.',
+  message: ({ titles }: { titles: readonly string[] }) => `ignored columns: ${titles.join(', ')}`,
+});
+
 /** Runs `lastro mandates import`. */
 export const importCommand = async (
   context: CliContext,
@@ -62,7 +69,7 @@ export const importCommand = async (
   const remarks = [
     ...assumed.map((text) => `${file}: ${text}\n`),
     ...(ignoredColumns.length > 0
-      ? [`${file}: warning: ignored columns: ${ignoredColumns.join(', ')}\n`]
+      ? [`${file}: warning: ${columnsIgnoredNotice({ titles: ignoredColumns }).message}\n`]
       : []),
     ...notices.map(({ line, message }) => `${file}, line ${line}: warning: ${message}\n`),
   ];

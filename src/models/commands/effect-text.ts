@@ -1,3 +1,4 @@
+import { defineNotice } from '../../shared/notice.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
 import type { Callers } from '../gate/callers.ts';
 import type { AucComparison } from '../gate/comparisons.ts';
@@ -141,12 +142,16 @@ export const definitionLines = (change: DefinitionChange | undefined): string[] 
   return ['the definition changes:', ...indented(change.fields.flatMap(fieldLines)), ...warnings];
 };
 
+const newerApplicationsNotice = defineNotice({
+  code: 'models.newer_applications',
+  harmlessBecause: 'The preview names the period of the applications that it used.',
+  message: () => 'there are newer applications; to use them, run `lastro model monitor` first',
+});
+
 export const effectLines = (effect: Effect): string[] => [
   ...approvalLines(effect),
   ...swapSetLines(effect),
-  ...(effect.awaitsMonitoring
-    ? ['warning: there are newer applications; to use them, run `lastro model monitor` first']
-    : []),
+  ...(effect.awaitsMonitoring ? [`warning: ${newerApplicationsNotice().message}`] : []),
   ...comparisonLines(effect.comparison),
   ...callerLines(effect.callers),
   ...definitionLines(effect.definition),

@@ -76,7 +76,7 @@ export type Verdict = {
  */
 const comparisonWording = /than the champion|no good or no bad/;
 
-/** The stored objection to a version whose training could not read the champion's variables. */
+/** The stored objection to a version whose training could not read the champion's variables. Stored versions have only this text, so it must not change. */
 export const notComparedInTraining = 'it could not be compared with the champion when it was trained';
 
 /** It names no counts, because a second approver must find the objection that the first one overruled. */

@@ -4,7 +4,10 @@ import type { ModelAlert } from './report.ts';
 
 const yearMs = 365 * 86_400_000;
 
-/** How the text of an excess of defaults in pooled months begins. That text is the reason of the training that follows. */
+/**
+ * How the text of an excess of defaults in pooled months begins. That text is the reason of the training that follows.
+ * The reasons that earlier releases stored have no code, so this text must not change.
+ */
 export const pooledReason = 'Inadimplência acumulada';
 
 /** Whether the gate may promote a version that is trained for this reason. One for the pooled rule awaits a person. */

@@ -21,12 +21,20 @@ export type FileErrorCode = (typeof fileErrorCodes)[number];
 export class FileError extends ExpectedError {
   readonly code: FileErrorCode;
   readonly line: number | undefined;
+  /** The message without the file's name and lines, for a caller that wrote the file itself. */
+  readonly problem: string;
 
-  constructor(code: FileErrorCode, { name, line }: { name: string; line?: number }, problem: string) {
+  constructor(
+    code: FileErrorCode,
+    { name, line }: { name: string; line?: number },
+    problem: string,
+    withoutLines = problem,
+  ) {
     super(`${name}${line === undefined ? '' : `, line ${line}`}: ${problem}`);
     this.name = 'FileError';
     this.code = code;
     this.line = line;
+    this.problem = withoutLines;
   }
 }
 

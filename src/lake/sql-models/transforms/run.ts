@@ -202,6 +202,18 @@ type Walk<Result> = {
   readonly onRefusal?: (node: TransformNode, error: Error) => Promise<void>;
 };
 
+/** A table was not built, because one of its sources failed. */
+export class SourceFailedError extends ExpectedError {
+  /** The message without the source's own error. */
+  readonly summary: string;
+
+  constructor(table: string, source: string, sourceError: Error | undefined) {
+    const summary = `${table} was not built, because it reads ${source}`;
+    super(`${summary}: ${sourceError?.message}`, 1);
+    this.summary = summary;
+  }
+}
+
 const refusalOf = (
   { model, fault }: TransformNode,
   failed: ReadonlyMap<TransformNode, Error>,
@@ -209,13 +221,7 @@ const refusalOf = (
   if (fault !== undefined) return new ExpectedError(fault);
 
   const [input, cause] = [...failed].find(([each]) => model.reads.includes(each.model.table)) ?? [];
-  return (
-    input &&
-    new ExpectedError(
-      `${model.table} was not built, because it reads ${input.model.table}: ${cause?.message}`,
-      1,
-    )
-  );
+  return input && new SourceFailedError(model.table, input.model.table, cause);
 };
 
 /** Visits tables that are in dependency order. One that fails blocks only its downstream tables. */
