@@ -17,6 +17,9 @@ type Endpoint = Pick<HttpSource, 'path' | 'records' | 'pagination'>;
 /** Reads one page. A request that the API refuses gives a capture with the reason, and no `response`. */
 type Read = (endpoint: Endpoint, state?: PageState) => Promise<PageRead>;
 
+/** Reads one page of a longer list. Otherwise the reader would refuse it for falling short of the list's total. */
+const singlePage = { kind: 'none', ignoreCounts: true } as const;
+
 /** Refusals that say nothing about a request's parameters. */
 const outages = ['throttled', 'timeout', 'connection'];
 
@@ -133,7 +136,9 @@ const sampleFurther = async (read: Read, path: string, sample: Sample, found: Fo
 
   try {
     const jumps = laterPages(sample, found.paging);
-    for (const jump of jumps) add(await read({ path: withQuery(path, jump), records }));
+    for (const jump of jumps) {
+      add(await read({ path: withQuery(path, jump), records, pagination: singlePage }));
+    }
 
     let state = jumps.length > 0 ? undefined : found.after;
     for (let pages = 0; state && pages < furtherPages; pages++) {
@@ -157,7 +162,7 @@ const findWithSmallerPages = async (read: Read, path: string, sample: Sample): P
     ? [known]
     : ['limit', 'per_page', 'page_size', 'page-size', 'itens', 'tamanhoPagina']) {
     const smaller = withQuery(path, { [name]: String(rows.length - 1) });
-    const { capture } = await read({ path: smaller, records });
+    const { capture } = await read({ path: smaller, records, pagination: singlePage });
     if (!capture.records || capture.records >= rows.length) continue;
 
     const found = await findPaging(read, smaller, parseSample('the response', capture.body, capture.headers));
