@@ -48,7 +48,7 @@ export const reconciliationText = (result: Reconciliation, mode: ReconcileReques
       (reference) =>
         `             ${reference}: a mandate needs the person; if their term has ended, enter that and erase again`,
     ),
-    `legal holds  ${plainCount(archive.areas, 'area')} updated`,
+    `legal holds  later changes reapplied, also to the settings of ${plainCount(archive.areas, 'area')}`,
     `withdrawals  ${result.withdrawals} reapplied`,
     ...(listsOrders
       ? ['             these are withdrawals of access; any withdrawn orders are listed below']
