@@ -249,7 +249,7 @@ export {
 } from './drafts/protection.ts';
 export { draftModel, draftRows } from './drafts/tables.ts';
 export type { TableProperties } from './iceberg/governance.ts';
-export { keepsLinkedRows } from './iceberg/governance.ts';
+export { hasLink, keepsLinkedRows } from './iceberg/governance.ts';
 export { masksChange, rememberedMasks } from './iceberg/remembered-masks.ts';
 export { damageOf } from './iceberg/unreadable.ts';
 export { aroundDamage, findDamagedTables } from './maintenance/damaged-tables.ts';

@@ -8,6 +8,7 @@ import {
   type Field,
   findPossibleLinks,
   findTable,
+  hasLink,
   type Lake,
   linkOption,
   loadTable,
@@ -280,7 +281,12 @@ export const noteUndeclared = async (
   columns: readonly Pick<Field, 'name' | 'type'>[],
 ): Promise<void> => {
   const { properties = {} } = (await findTable(work.deps.lake, work.request.table))?.metadata ?? {};
-  const masks = await examineRows(work.session, relation, columns, rememberedMasks(properties));
+  const { deps, request, session } = work;
+  const stored = deps.policies
+    ? ownPolicy(deps.policies, request.table, properties).personal
+    : declaredPersonal(properties);
+  const isLinked = hasLink(new Map([...stored, ...Object.entries(request.personal ?? {})]));
+  const masks = await examineRows(session, relation, columns, rememberedMasks(properties), isLinked);
 
   await noteLinks(work, properties, columns);
   noteFound(work, properties, { ...properties, ...masksChange(properties, masks) }, 'would mask');

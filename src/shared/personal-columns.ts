@@ -1,7 +1,7 @@
 /** Recognises columns of personal data by their names and by a sample of their values. */
 import { isCpf, withCnpjDigits } from './wording/check-digits.ts';
 
-/** `text`: free text or documents with CPFs inside. Names and contacts count only beside a column of CPFs. */
+/** `text`: free text or documents with CPFs inside. Names and contacts count only beside CPFs, or a link to them. */
 export const personalKinds = ['cpf', 'name', 'contact', 'text'] as const;
 export type PersonalKind = (typeof personalKinds)[number];
 
@@ -22,7 +22,7 @@ const wordsOf = (column: string): string[] =>
 const hasWord = (column: string, ...lists: string[]): boolean =>
   wordsOf(column).some((word) => new RegExp(`^(${lists.join('|')})s?$`).test(word));
 
-const phoneWords = 'telefone|fone|phone|telephone|celular|mobile|whatsapp|tel|cel';
+const phoneWords = 'telefone|fone|phone|telephone|celular|mobile|whatsapp|fax|tel|cel';
 const addressWords = 'endereco|logradouro|rua|complemento|address|street';
 const nameWords = 'nome|sobrenome|apelido|nm|name|surname|firstname|lastname|fullname|nomecompleto';
 const personWords = [

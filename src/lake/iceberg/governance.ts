@@ -232,3 +232,7 @@ export const declaredPersonal = (properties: TableProperties): [column: string, 
 /** Whether a retention period also keeps the rows that link to its row, and those on the path to the person. */
 export const keepsLinkedRows = (retain: PersonalColumn['retain'] | null): boolean =>
   retain != null && retain.linked !== false;
+
+/** Whether one of these personal columns has a `via` link, which says whose the table's rows are. */
+export const hasLink = (columns: Iterable<readonly [string, Pick<PersonalColumn, 'via'>]>): boolean =>
+  [...columns].some(([, { via }]) => via !== undefined);

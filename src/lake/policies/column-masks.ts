@@ -39,7 +39,7 @@ const [bareCnpj] = anchored(['\\d{14}', '']);
 const bareMobile = anchored(['[1-9]{2}9\\d{4}(\\d{4})', '***$1']);
 
 export const documentName = /cpf|cnpj|documento/i;
-const phoneName = /fone|phone|celular|mobile|whats|(^|[_. ])(tel|cel)([_. \d]|$)/i;
+const phoneName = /fone|phone|celular|mobile|whats|(^|[_. ])(tel|cel|fax)([_. \d]|$)/i;
 
 /** What a column holds, judging by its name and by the names of the columns that a SQL model copied it from. */
 const contentOf = (column: string, { inheritedFrom }: Pick<TablePolicy, 'inheritedFrom'>) => {

@@ -7,7 +7,7 @@ import { messageOf } from '../../shared/errors.ts';
 import { maskText } from '../../shared/mask.ts';
 import { shownAs } from '../../shared/personal-columns.ts';
 import { formatTableName } from '../iceberg/catalog.ts';
-import { parsePersonal, type TableFacts } from '../iceberg/governance.ts';
+import { declaredPersonal, hasLink, parsePersonal, type TableFacts } from '../iceberg/governance.ts';
 import type { Policies } from '../iceberg/policy-schema.ts';
 import { masksChange, type RememberedMasks, rememberedMasks } from '../iceberg/remembered-masks.ts';
 import type { Lake, Table } from '../iceberg/table.ts';
@@ -58,9 +58,17 @@ const examinedTable = async (lake: Lake, table: Table): Promise<Table> => {
   const { properties, snapshots } = table.metadata;
   const followsOthers =
     (await builtInTables()).has(name) || isOrderList(properties) || sideTableOf(name, properties);
-  if (followsOthers || snapshots.length === 0 || rememberedMasks(properties).examined) return table;
+  if (followsOthers || snapshots.length === 0) return table;
 
-  const change = masksChange(properties, await examineOnce(lake, table));
+  const masks = rememberedMasks(properties);
+  if (masks.examined && !hasLink(declaredPersonal(properties))) {
+    return table;
+  }
+
+  const needed = masks.examined
+    ? (await import('./masks/examine.ts')).examineLinked(table, masks)
+    : await examineOnce(lake, table);
+  const change = masksChange(properties, needed);
   return { ...table, metadata: { ...table.metadata, properties: { ...properties, ...change } } };
 };
 

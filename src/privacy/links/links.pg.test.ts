@@ -415,3 +415,21 @@ it('a restore to before a link declares it again, and repeats her erasure along 
   expect(await bank.lines('SELECT contrato FROM core.contratos')).toEqual(['R1']);
   expect(await bank.lastro('report', 'erasure', 'L1')).toMatchObject({ isComplete: true });
 });
+
+it('masks the names and contacts of a linked table, also if the link comes after the rows', async () => {
+  await bank.loadDeclared('clientes');
+  const rows = ['cod_cliente,endereco,fax,nome_produto', '2,Rua das Flores 10,1139235566,Cartão'];
+  const explain = async (table: string): Promise<string> =>
+    (await bank.attempt('access', 'explain', '--table', table)).stdout;
+
+  expect(await bank.load('core.faturas', rows, ...declarations.contratos)).toContain(
+    'masked the personal data in endereco, fax;',
+  );
+  expect(await explain('core.faturas')).toContain('endereco (hidden), fax (masked)');
+
+  await bank.load('core.entregas', rows);
+  expect(await explain('core.entregas')).not.toContain('endereco');
+
+  await bank.load('core.entregas', rows, ...declarations.contratos);
+  expect(await explain('core.entregas')).toContain('endereco (hidden), fax (masked)');
+});

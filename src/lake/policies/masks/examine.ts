@@ -8,6 +8,7 @@ import {
   type PersonalKind,
 } from '../../../shared/personal-columns.ts';
 import { sumOf } from '../../../shared/sum.ts';
+import { declaredPersonal, hasLink } from '../../iceberg/governance.ts';
 import type { DataFile } from '../../iceberg/manifests/data-file.ts';
 import { currentSchema } from '../../iceberg/metadata.ts';
 import type { RememberedMasks } from '../../iceberg/remembered-masks.ts';
@@ -77,11 +78,15 @@ const sampleInto = async (
   }
 };
 
-/** Adds what the samples show to a table's masks. A column that was examined before counts as stored earlier. */
+/**
+ * Adds what the samples show to a table's masks. A column that was examined before counts as stored earlier.
+ * @param isLinked whether a `via` link says whose the rows are, as a column of CPFs does
+ */
 const judge = (
   masks: RememberedMasks,
   columns: readonly Column[],
   { cpfLike, texts }: Samples,
+  isLinked: boolean,
 ): RememberedMasks => {
   const found = { ...masks.found };
   const numbers = new Set(masks.numbers);
@@ -103,10 +108,11 @@ const judge = (
   const cpfs = [...cpfLike].flatMap(([name, values]) =>
     found[name.toLowerCase()]?.kind === 'cpf' ? values : [],
   );
-  const hasCpfs = Object.values(found).some(({ kind }) => kind === 'cpf');
+  const isOfPeople = isLinked || Object.values(found).some(({ kind }) => kind === 'cpf');
   for (const column of columns) {
     const sample = texts.get(column.name) ?? [];
-    const beside = hasCpfs && kindBesideCpfs({ name: column.name, isText: !isWholeNumber(column) }, sample);
+    const beside =
+      isOfPeople && kindBesideCpfs({ name: column.name, isText: !isWholeNumber(column) }, sample);
     if (beside) note(column, beside);
     else if (mentionsCpfs(sample, cpfs)) note(column, 'text');
   }
@@ -155,6 +161,7 @@ export const examineFiles = async (
   table: Table,
   all: readonly DataFile[],
   masks: RememberedMasks,
+  isLinked: boolean,
 ): Promise<RememberedMasks> => {
   const files = all.filter(({ content }) => content === 'data');
   const schema = currentSchema(table.metadata);
@@ -167,7 +174,7 @@ export const examineFiles = async (
   const forCpfs = open.filter((field) => files.some((file) => mayHaveCpfs(field, file)));
   const isNew = ({ name }: Field): boolean => !masks.examined?.includes(name.toLowerCase());
   const forTexts = open.filter((field) => !isWholeNumber(field) && (isSmall || isNew(field)));
-  if (forCpfs.length + forTexts.length === 0) return judge(masks, columns, noSamples());
+  if (forCpfs.length + forTexts.length === 0) return judge(masks, columns, noSamples(), isLinked);
 
   const scanned = someOf(files).map((file) => ({
     file: { sequenceNumber: 0, fileSequenceNumber: 0, snapshotId: '', ...file },
@@ -175,8 +182,13 @@ export const examineFiles = async (
   }));
   const plan = { table, schema, snapshotId: null, files: scanned, total: { files: 0, bytes: 0, records: 0 } };
   const sample = (search: SearchDeps): Promise<Samples> => sampleFiles(search, plan, { forCpfs, forTexts });
-  return judge(masks, columns, await ('session' in deps ? sample(deps) : withSearchDeps(deps.lake, sample)));
+  const samples = await ('session' in deps ? sample(deps) : withSearchDeps(deps.lake, sample));
+  return judge(masks, columns, samples, isLinked);
 };
+
+/** Returns the masks of a table that was linked after its last commit. It judges by column names, and reads no file. */
+export const examineLinked = (table: Table, masks: RememberedMasks): RememberedMasks =>
+  judge(masks, currentSchema(table.metadata).fields.filter(mayBePersonal), noSamples(), true);
 
 /** Examines the rows of a table that no commit has examined, because an earlier release or another engine wrote them. */
 export const examineStored = async (
@@ -190,6 +202,7 @@ export const examineStored = async (
     table,
     files.map(({ file }) => file),
     masks,
+    hasLink(declaredPersonal(table.metadata.properties)),
   );
 
   const earlier = Object.entries(found).map(([column, { kind }]) => [column, { kind, isEarlier: true }]);
@@ -202,6 +215,7 @@ export const examineRows = async (
   relation: string,
   all: readonly Column[],
   masks: RememberedMasks,
+  isLinked: boolean,
 ): Promise<RememberedMasks> => {
   const columns = all.filter(mayBePersonal);
   const reading = {
@@ -211,5 +225,5 @@ export const examineRows = async (
 
   const samples = noSamples();
   await sampleInto(session, relation, reading, samples);
-  return judge(masks, columns, samples);
+  return judge(masks, columns, samples, isLinked);
 };

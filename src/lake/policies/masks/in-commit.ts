@@ -2,7 +2,7 @@
 
 import type { Tx } from '../../../platform/postgres/pool.ts';
 import { formatTableName } from '../../iceberg/catalog.ts';
-import { ownerProperty, type TableProperties } from '../../iceberg/governance.ts';
+import { declaredPersonal, hasLink, ownerProperty, type TableProperties } from '../../iceberg/governance.ts';
 import type { DataFile } from '../../iceberg/manifests/data-file.ts';
 import { currentSchema } from '../../iceberg/metadata.ts';
 import {
@@ -102,7 +102,9 @@ const examineWrite = async (
   const earlier = masks.examined ? masks : await examineStored(deps, stored, masks).catch(() => masks);
   const before = withRenames(await withoutInherited(deps.lake, stored, {}, [masks, earlier]), write.schema);
 
-  const after = await examineFiles(deps, written, write.files, before);
+  const declared = declaredPersonal({ ...stored.metadata.properties, ...write.properties });
+  const isLinked = hasLink([...declared, ...(await listedColumns(deps.lake, written))]);
+  const after = await examineFiles(deps, written, write.files, before, isLinked);
   return withoutInherited(deps.lake, written, write.properties, [before, after]);
 };
 
