@@ -139,7 +139,9 @@ test('an erasure of a training row ends once the version is unpinned', async () 
   expect(JSON.stringify(pending.remaining)).toContain('lastro model unpin treino 1');
   expect(await model('reproduce', 'treino', '1')).toContain('byte for byte');
 
-  expect(await model('unpin', 'treino', '--reason', 'LGPD-1')).toContain('no longer pins lc.treino');
+  const unpinned = await model('unpin', 'treino', '--reason', 'LGPD-1');
+  expect(unpinned).toContain('no longer pins lc.treino');
+  expect(unpinned).toContain('it cannot be monitored either');
 
   expect((await bank.erase(cpf)).exitCode).toBe(0);
   await expect(model('reproduce', 'treino', '1')).rejects.toThrow('because it was unpinned');

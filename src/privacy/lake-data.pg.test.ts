@@ -103,7 +103,7 @@ describe('personal data in the lake', () => {
     expect(why(answer)).toEqual({
       'lake outros.contratos': 'its retention period ends on 2999-01-31',
       'lake outros.livre': expect.stringContaining('the CPF is in titular'),
-      'lake outros.mascara': expect.stringContaining('no declaration'),
+      'lake outros.mascara': expect.stringMatching(/no declaration.*--personal COLUMN:delete/),
       'lake outros.treino': expect.stringContaining('modelo-a-1'),
       'store migrate/erp/pessoas/': expect.any(String),
     });

@@ -98,7 +98,9 @@ const undeclaredReason = (remainder: LakeRemainder, lake: Exports): string => {
   if (rows === 0) return 'it is built from rows that no declaration lets Lastro erase';
 
   const found = columns.length > 0 ? `the CPF is in ${columns.join(', ')}` : 'it has a code of the person';
-  if (!isOwnCopy(remainder, lake)) return `${found}, and no declaration lets these rows be erased`;
+  if (!isOwnCopy(remainder, lake)) {
+    return `${found}, and no declaration lets these rows be erased; if they may be, declare \`erase\` for the column that identifies the person (on a load, \`--personal COLUMN:delete\`), and erase again`;
+  }
   if (table === decisionsTable) return `${found}, in credit decisions that were kept`;
   return `${found}, in ${table === archivedOrdersTable ? 'archived orders' : 'orders'} that were kept`;
 };

@@ -175,7 +175,7 @@ const requireSnapshots = async ({ lake }: PeopleDeps, snapshots: Snapshots): Pro
     const table = await findTable(lake, name);
     if (table && !table.metadata.snapshots.some((each) => each['snapshot-id'] === id)) {
       throw new ExpectedError(
-        `${name} no longer has the rows that this version was trained on, because it was unpinned. Train a new version.`,
+        `${name} no longer has the rows that this version was trained on, because it was unpinned. Train and promote a new version.`,
         1,
       );
     }
