@@ -4,6 +4,7 @@ import { type Loading, startLoading, typesOf } from '../../test/files/loading.ts
 import { heldCopyNotices } from '../lake/lake.ts';
 import { findRun } from '../platform/jobs/runs.ts';
 import { findHoles } from '../platform/ledger/queries.ts';
+import { noticeTexts } from '../shared/notice.ts';
 import { loadRun } from './jobs.ts';
 import type { LoadSummary } from './load.ts';
 
@@ -117,7 +118,7 @@ describe('appending loads', () => {
   it('says nothing of a legal hold when none exists and replaced rows cannot be searched', async () => {
     const lake = { holds: { keep: () => Promise.reject(new Error('no key')) } };
 
-    expect(await heldCopyNotices({ lake, pool: t.database.pool }, 'a.swap')).toEqual([
+    expect(noticeTexts(await heldCopyNotices({ lake, pool: t.database.pool }, 'a.swap'))).toEqual([
       'the codes in replaced rows are not recorded for later erasures yet, and maintenance will try again: no key',
     ]);
   });
