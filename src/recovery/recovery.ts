@@ -21,7 +21,7 @@ export { watchBackups } from './summary/metrics.ts';
 export { type BackupSummary, readBackupSummary } from './summary/summary.ts';
 export { backupLines, drillLine } from './summary/text.ts';
 export { otherSystemText } from './systems.ts';
-export { refuseRestoredCopy } from './takeover.ts';
+export { refuseRestoredCopy, wasRestored } from './takeover.ts';
 export { registerWalMetrics } from './wal/metrics.ts';
 export { grantWalRights, missingWalGrants } from './wal/rights.ts';
 export { liftUnsupervisedWait, readWalState, superviseWal } from './wal/supervisor.ts';

@@ -15,6 +15,14 @@ export const recordTakeover = async (db: Db): Promise<void> => {
   await db.query(`UPDATE recovery_state SET accepted_restore = ${restoredAtSql}`);
 };
 
+/** Whether `lastro restore` wrote this database. One that was created on the server after the restore does not count. */
+export const wasRestored = async (db: Db): Promise<boolean> => {
+  const { rowCount } = await db.query(
+    `SELECT FROM recovery_state WHERE created_at < ${restoredAtSql}::timestamptz`,
+  );
+  return rowCount === 1;
+};
+
 /**
  * Checks that an API or worker may run on this database. One that was created on the server after the restore is no copy.
  * @throws ExpectedError if the database is a restored copy that has not taken over

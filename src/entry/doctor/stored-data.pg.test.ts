@@ -41,6 +41,24 @@ it('a wrong secret fails and a missing one warns, with the message of a start, a
   expect(await readdir(home.path)).toEqual([]);
 });
 
+it('a restored database warns that `lastro backup` is not running, and a new one passes', async () => {
+  const { url, drop } = await testDatabase();
+  onTestFinished(drop);
+  const check = (restoredAt: string) => {
+    const marked = new URL(url);
+    marked.searchParams.set('options', `-c lastro.restored_at=${restoredAt}`);
+    return checkBackup(parseConfig({ BACKUP_STORE: 'file:///mnt/backup', DATABASE_URL: marked.href }));
+  };
+
+  expect(await check('2999-01-01')).toMatchObject({
+    status: 'warn',
+    found: '`lastro backup` is not running',
+  });
+  expect(await check('')).toMatchObject({ status: 'ok' });
+  // This database was created after the server's restore.
+  expect(await check('2001-01-01')).toMatchObject({ status: 'ok' });
+});
+
 it('a check whose query times out is a warning with the reason', async () => {
   const { url, pool, drop } = await testDatabase();
   onTestFinished(drop);
