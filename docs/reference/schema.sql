@@ -1326,6 +1326,17 @@ CREATE INDEX model_roles_now ON model_roles USING btree (model, role) WHERE uppe
 CREATE TRIGGER journal AFTER INSERT ON model_roles FOR EACH ROW WHEN (new.role = 'champion'::text) EXECUTE FUNCTION journal_champion();
 CREATE TRIGGER journal_retirement AFTER INSERT ON model_roles FOR EACH ROW WHEN (new.role = 'retired'::text) EXECUTE FUNCTION journal_model_retirement();
 
+-- src/models: Hashes of the keys of the applications that an unpinned version without dates knew at training.
+CREATE TABLE model_training_keys (
+  model text NOT NULL,
+  number integer NOT NULL,
+  key_hashes text NOT NULL,
+  snapshots jsonb NOT NULL,
+  awaits_build boolean NOT NULL DEFAULT false,
+  PRIMARY KEY (model, number),
+  FOREIGN KEY (model, number) REFERENCES model_versions(model, number)
+);
+
 -- src/models: The counts behind each version's validation report.
 CREATE TABLE model_validations (
   model text NOT NULL,

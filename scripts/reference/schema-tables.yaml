@@ -84,6 +84,7 @@ models:
   model_cut_offs: Changes of cut-offs.
   model_reports: Each model's latest monitoring result.
   model_roles: The periods in which a version was the champion or the challenger, or its model was retired.
+  model_training_keys: Hashes of the keys of the applications that an unpinned version without dates knew at training.
   model_validations: The counts behind each version's validation report.
   model_versions: Trained versions, with their definitions and snapshots.
   revisoes_decisao: Reviews of credit decisions by a person.

@@ -3953,6 +3953,8 @@ export type CreditModelEffect = {
   awaitsMonitoring?: true;
   before: { version: number; cutOff: number; approvalRate: number | null; defaultRate: number | null } | null;
   after: { version: number; cutOff: number; approvalRate: number | null; defaultRate: number | null };
+  objectionIds?: string[];
+  objectionWords?: string[];
   swapSet?: {
     recent: {
       from: string | null;
@@ -4228,7 +4230,7 @@ export type Promotion = { version: number; reason: string; overrule?: string[]; 
 
 export type Rollback = { reason: string; champion?: number };
 
-export type CutOffChange = { cutOff?: number; maxProbability?: number; reason: string };
+export type CutOffChange = { cutOff?: number; maxProbability?: number; reason: string; overrule?: string[] };
 
 export type CreditDecision = {
   decisionId: string;

@@ -259,6 +259,11 @@ const addChanges = (model: Command, context: CliContext): void => {
       approvalOption,
     )
     .requiredOption(...reason)
+    .option(
+      '--overrule <id>',
+      'overrule one fairness objection, such as fairness:sexo (repeatable)',
+      repeated,
+    )
     .addOption(dryRun())
     .option(...jsonOption)
     .action(async (name, score, options) => (await changes()).cutOffCommand(context, name, score, options));

@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import { configuredPolicies, openConfiguredLake, openEngine } from '../lake/lake.ts';
+import { configuredPolicies, type Lake, openConfiguredLake, openEngine } from '../lake/lake.ts';
 import type { CliContext } from '../platform/cli/context.ts';
 import { formatBrokenFile } from '../platform/cli/declared-files.ts';
 import { workFolder } from '../platform/cli/temp-dir.ts';
@@ -16,18 +16,12 @@ export type ModelDeps = TrainDeps & {
   readonly close: () => Promise<void>;
 };
 
-/**
- * Opens the lake, SQL engine and DuckDB session that a model needs to read its data. Disposing `opened`
- * closes them.
- */
-export const openLakeReading = async (
-  config: Config,
-  pool: Pool,
+/** Like `openLakeReading`, for a lake that is already open. */
+export const openReadingOf = async (
+  { config, pool, lake }: { config: Config; pool: Pool; lake: Lake },
   opened: AsyncDisposableStack,
 ): Promise<PeopleDeps> => {
   const policies = await configuredPolicies(config, pool);
-  const { lake, close } = await openConfiguredLake({ config, pool });
-  opened.defer(close);
   // Always use DuckDB, whatever SQL_ENGINE is set to, because only it reads pinned snapshots.
   const engine = await openEngine({ lake: async () => lake, config: { ...config, SQL_ENGINE: 'duckdb' } });
   opened.defer(() => engine.close());
@@ -38,6 +32,20 @@ export const openLakeReading = async (
   });
   opened.defer(() => session.close());
   return { lake, engine, session, policies };
+};
+
+/**
+ * Opens the lake, SQL engine and DuckDB session that a model needs to read its data. Disposing `opened`
+ * closes them.
+ */
+export const openLakeReading = async (
+  config: Config,
+  pool: Pool,
+  opened: AsyncDisposableStack,
+): Promise<PeopleDeps> => {
+  const { lake, close } = await openConfiguredLake({ config, pool });
+  opened.defer(close);
+  return openReadingOf({ config, pool, lake }, opened);
 };
 
 /** Opens the dependencies of training and monitoring from the settings. */

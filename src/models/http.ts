@@ -250,6 +250,12 @@ const changeModel = async (
 const twoPeople =
   'If the model requires two people, the first request only appears under `pending`; the same request from another person applies it.';
 
+const overruleField = z
+  .array(z.string().max(200))
+  .max(500)
+  .optional()
+  .describe('The `objectionIds` to overrule.');
+
 const addCutOff = (app: Parameters<Routes>[0], deps: ModelRoutesDeps): void => {
   app.post(
     '/v1/models/:model/cut-off',
@@ -267,6 +273,7 @@ const addCutOff = (app: Parameters<Routes>[0], deps: ModelRoutesDeps): void => {
             .optional()
             .describe('Instead of `cutOff`: the highest approved probability of default.'),
           reason: words,
+          overrule: overruleField,
         })
         .refine(({ cutOff, maxProbability }) => (cutOff === undefined) !== (maxProbability === undefined), {
           path: ['cutOff'],
@@ -275,17 +282,17 @@ const addCutOff = (app: Parameters<Routes>[0], deps: ModelRoutesDeps): void => {
         .meta({ title: 'CutOffChange', examples: [{ cutOff: 570, reason: 'Comitê de 16/12' }] }),
       problems: ['conflict'],
       summary: 'Change the cut-off without retraining',
-      description: twoPeople,
+      description: `A cut-off that fails the fairness check gets 409, unless \`overrule\` has the \`objectionIds\` of its preview. ${twoPeople}`,
     }),
     async (request) => {
-      const [principal, { model }, { cutOff, maxProbability = 0, reason }] = [
+      const [principal, { model }, { cutOff, maxProbability = 0, reason, overrule }] = [
         principalOf(request),
         request.params,
         request.body,
       ];
       await visibleVersions(deps.db, principal, model);
       return changeModel(deps, principal, { model, reason }, (tx, by) =>
-        requestCutOff(tx, model, cutOff ?? { probability: maxProbability }, by),
+        requestCutOff(tx, model, cutOff ?? { probability: maxProbability }, { ...by, overrule }),
       );
     },
   );
@@ -303,11 +310,7 @@ const addRoles = (app: Parameters<Routes>[0], deps: ModelRoutesDeps): void => {
         .strictObject({
           version: z.int(),
           reason: words,
-          overrule: z
-            .array(z.string().max(200))
-            .max(500)
-            .optional()
-            .describe('The `objectionIds` to overrule.'),
+          overrule: overruleField,
           despiteObjections: z.boolean().default(false).describe('Overrules all objections.'),
         })
         .meta({ title: 'Promotion', examples: [{ version: 8, reason: 'Comitê de 16/12' }] }),

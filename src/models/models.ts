@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { mayUseArea, type Principal, visibleAreas } from '../platform/http/auth.ts';
 import { Problem } from '../platform/http/problem.ts';
 import type { Db } from '../platform/postgres/pool.ts';
-import { cutOffWarnings } from './gate/fairness.ts';
+import { objectionsAtCutOff } from './gate/fairness.ts';
 import { judge, verdictJson } from './gate/objections.ts';
 import { effectOfRequest, effectSchema } from './lifecycle/effect.ts';
 import { currentReports } from './monitoring/current-reports.ts';
@@ -17,6 +17,7 @@ import { listVersions, type Version } from './versions/versions.ts';
 export { findDecision } from './decisions/decisions.ts';
 export { loadModels } from './definition/registry.ts';
 export { promotionWords } from './lifecycle/effect.ts';
+export { eraseTrainingKeys } from './monitoring/erase-training-keys.ts';
 export { openModelMetrics } from './monitoring/metrics.ts';
 export { replayModels } from './versions/after-restore.ts';
 export { modelWarnings } from './warnings.ts';
@@ -109,7 +110,7 @@ export const modelSchema = z
           value: z.int().describe('The version, or the cut-off.'),
           cutOff: z.int().nullable().describe('The cut-off after the change; null if it was not recorded.'),
           maxProbability: z.number().nullable().describe('Set if the cut-off is stated as a probability.'),
-          overruled: z.array(z.string()).describe('The gate’s objections that the promotion overrules.'),
+          overruled: z.array(z.string()).describe('The gate’s objections that the change overrules.'),
           overruledWords: z.array(z.string()).describe('The same objections in Portuguese.'),
           requestedBy: z.string(),
           requestedAt: instant,
@@ -267,7 +268,8 @@ export const modelView = async (db: Db, principal: Principal, model: string): Pr
   const shown = champion?.number ?? retirement?.number ?? versions[0]?.number ?? 1;
   const { area, months, approve } = await loadWithCutOff(db, model, shown);
   const warningsAt = async (cutOff: number | undefined) => {
-    const warnings = cutOff === undefined ? [] : await cutOffWarnings(db, { model, number: shown }, cutOff);
+    const warnings =
+      cutOff === undefined ? [] : await objectionsAtCutOff(db, { model, number: shown }, cutOff);
     return { warnings: warnings.map(objectionText), warningWords: warnings.map(objectionWords) };
   };
   const pending = (await pendingChanges(db, model)).map(async (each) => ({

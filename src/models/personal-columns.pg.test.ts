@@ -114,11 +114,30 @@ test('`model score` leaves personal columns out of a `SELECT *`, unless the quer
   }
 });
 
+/** The number of applications that a version's record of its training keys has. */
+const countTrainingKeys = async (name: string): Promise<number | undefined> => {
+  const { rows } = await bank
+    .pool()
+    .query<{ keys: number }>(
+      `SELECT cardinality(string_to_array(key_hashes, ',')) AS keys FROM model_training_keys WHERE model = $1`,
+      [name],
+    );
+  return rows[0]?.keys;
+};
+
+/** The number of applications that monitoring takes for new since training. */
+const countMonitored = async (name: string): Promise<string[]> => {
+  const env = { ...bank.env, LASTRO_MODELS: join(bank.folder, name) };
+  await runCommand(register, ['model', 'monitor', name], { pool: bank.pool(), env });
+  return bank.lines(`SELECT sum(pessoas)::INT FROM gold.monitor_modelos WHERE modelo = '${name}'`);
+};
+
 test('an erasure of a training row ends once the version is unpinned', async () => {
   const cpf = '90000000256';
+  const cpfs: Record<number, string> = { 7: cpf, 8: '90000000337', 9: '90000000418', 10: '90000000507' };
   const rows = Array.from(
     { length: 400 },
-    (_, id) => `${id},${id === 7 ? cpf : ''},${id % 10},${+(id % 10 > 6 || id % 13 === 0)}`,
+    (_, id) => `${id},${cpfs[id] ?? ''},${id % 10},${+(id % 10 > 6 || id % 13 === 0)}`,
   );
   await bank.load('lc.treino', ['id,cpf,atrasos,mau', ...rows], '--personal', 'cpf:delete');
   await model(
@@ -133,19 +152,65 @@ test('an erasure of a training row ends once the version is unpinned', async () 
   );
   const env = { ...bank.env, LASTRO_MODELS: join(bank.folder, 'treino') };
   await runCommand(register, ['model', 'train', 'treino'], { pool: bank.pool(), env });
+  await model('promote', 'treino', '1', '--reason', 'first', '--despite-objections');
+  const later = Array.from({ length: 30 }, (_, n) => `${400 + n},,${n % 10},${+(n % 10 > 6)}`);
+  await bank.load('lc.treino', ['id,cpf,atrasos,mau', ...rows, ...later], '--replace');
 
   const pending = await bank.erase(cpf);
   expect(pending.exitCode).toBe(1);
   expect(JSON.stringify(pending.remaining)).toContain('lastro model unpin treino 1');
   expect(await model('reproduce', 'treino', '1')).toContain('byte for byte');
 
-  const unpinned = await model('unpin', 'treino', '--reason', 'LGPD-1');
-  expect(unpinned).toContain('no longer pins lc.treino');
-  expect(unpinned).toContain('it cannot be monitored either');
+  expect(await model('unpin', 'treino', '--reason', 'LGPD-1')).toContain('no longer pins lc.treino');
 
   expect((await bank.erase(cpf)).exitCode).toBe(0);
   await expect(model('reproduce', 'treino', '1')).rejects.toThrow('because it was unpinned');
   expect(await model('unpin', 'treino', '1', '--reason', 'LGPD-1')).toContain('pins no snapshot');
+});
+
+test('monitoring without dates finds the same new rows after each erasure, which removes the key of the person', async () => {
+  expect(await countMonitored('treino')).toEqual(['30']);
+  expect(await countTrainingKeys('treino')).toBe(399);
+
+  await bank.erase('90000000337', '--dry-run');
+  expect(await countTrainingKeys('treino')).toBe(399);
+
+  expect((await bank.erase('90000000337')).exitCode).toBe(0);
+  expect(await countTrainingKeys('treino')).toBe(398);
+  expect(await countMonitored('treino')).toEqual(['30']);
+});
+
+test('the training key of a row in a derived table goes after its build: by erasing again, or by monitoring', async () => {
+  const cpf = '90000000418';
+  const [models, transforms] = [join(bank.folder, 'derivada'), join(bank.folder, 'derived')];
+  const options = {
+    pool: bank.pool(),
+    env: { ...bank.env, LASTRO_MODELS: models, LASTRO_TRANSFORMS: transforms },
+  };
+  await mkdir(join(transforms, 'lc'), { recursive: true });
+  await bank.file('derived/lc/derivada.sql', 'SELECT id, atrasos, mau FROM lc.treino');
+  await runCommand(registerTransform, ['transform', 'run'], options);
+  await model('new', 'derivada', '--from', 'lc.derivada', '--target', 'mau', '--folder', models);
+  await runCommand(register, ['model', 'train', 'derivada'], options);
+  await model('unpin', 'derivada', '--reason', 'LGPD-2');
+
+  expect(JSON.stringify((await bank.erase(cpf)).toDo)).toContain('model_training_keys');
+  expect(await countTrainingKeys('derivada')).toBe(428);
+
+  await runCommand(registerTransform, ['transform', 'run'], options);
+  expect((await bank.erase(cpf)).toDo).toEqual([]);
+  expect(await countTrainingKeys('derivada')).toBe(427);
+
+  await model('promote', 'derivada', '1', '--reason', 'first', '--despite-objections');
+  const { toDo, expiring } = await bank.erase('90000000507');
+  expect(toDo).toEqual([]);
+  expect(JSON.stringify(expiring)).toContain('model_training_keys');
+  await runCommand(register, ['model', 'monitor', 'derivada'], options);
+  expect(await countTrainingKeys('derivada')).toBe(426);
+
+  await bank.lastro('table', 'drop', 'lc.derivada', '--yes', '--force');
+  await bank.erase(cpf);
+  expect(await countTrainingKeys('derivada')).toBeUndefined();
 });
 
 test("`model new` uses a SQL file's key", async () => {

@@ -24,4 +24,5 @@
     model_reports: { plain: model report retrain }
     model_cut_offs: { kept: changed_by reason, text: reason, plain: model }
     model_change_requests: { kept: requested_by reason, text: reason, plain: model change overruled overruled_details }
+    model_training_keys: { erased: key_hashes, plain: model snapshots }
     model_validations: { plain: model counts }

@@ -50,6 +50,12 @@ const derivedSources = async ({ pool }: SourceDeps, tables: Set<string>): Promis
   return [...reached].filter((table) => reads.has(table));
 };
 
+/** Whether one of these tables, or a table upstream of them, is derived and awaits a build. */
+export const hasStaleSource = async (deps: SourceDeps, tables: readonly string[]): Promise<boolean> => {
+  const stale = await staleModels(deps.pool);
+  return (await derivedSources(deps, new Set(tables))).some((table) => stale.has(table));
+};
+
 /**
  * Refreshes the stale derived tables that queries read, directly or through other derived tables.
  * @throws ExpectedError if a build fails, or this process lacks a stale table's definition

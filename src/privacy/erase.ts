@@ -120,16 +120,23 @@ export const erasePerson = async (
   if (!dryRun) await aroundDamage(lake, () => updateHeldCopies(lake));
   const finalLoadsOf = await watchLoads(db, lake);
   const finished: FinishedTables = new Map();
-  const eraseLake = async () =>
-    (await aroundDamage(lake, () => eraseStage('lake', { ...erasure, finished }))).lake;
-  const { tables: inLake, queryResults } = await (dryRun
-    ? eraseLake()
-    : renewKeptRecords(db, suppressed, eraseLake));
+  const eraseLake = () => aroundDamage(lake, () => eraseStage('lake', { ...erasure, finished }));
+  const lakeStage = await (dryRun ? eraseLake() : renewKeptRecords(db, suppressed, eraseLake));
+  const { tables: inLake, queryResults } = lakeStage.lake;
   for (const { table: resource, rows, files } of dryRun ? [] : inLake.erased)
     await recordAudit(db, { at, by, action: 'lake.erase', resource, detail: { reference, rows, files } });
 
   const rest = await eraseStage('rest', { ...erasure, inLake });
-  const leftovers = leftoversOf({ ...erasure, archive, desk, files, mandates, lake: inLake, ...rest });
+  const leftovers = leftoversOf({
+    ...erasure,
+    archive,
+    desk,
+    files,
+    mandates,
+    ...lakeStage,
+    lake: inLake,
+    ...rest,
+  });
   const unarchived = await unarchivedLeftovers(
     { db, config },
     {

@@ -24,7 +24,8 @@ export type Leftovers = {
 /** The results of an erasure's stages. In a dry run, `columns` and `store` were searched before any change. */
 type Searched = Pick<Erased<'database'>, 'desk' | 'mandates'> & {
   readonly lake: Erased<'lake'>['lake']['tables'];
-} & Erased<'archive'> &
+} & Pick<Erased<'lake'>, 'trainingKeys'> &
+  Erased<'archive'> &
   Erased<'rest'> & {
     readonly dryRun: boolean;
     readonly isHeld: boolean;
@@ -158,6 +159,17 @@ const inPublications = (
     return remaining;
   });
 
+const trainingKeysPlace = 'database model_training_keys.key_hashes';
+
+/** Monitoring removes the training keys that await a build. Those of a model without a champion need another erasure. */
+const inUnmonitoredKeys = (awaiting: Searched['trainingKeys']): Leftovers['remaining'] => {
+  const tables = new Set(awaiting.flatMap(({ isMonitored, tables }) => (isMonitored ? [] : tables)));
+  if (tables.size === 0) return [];
+
+  const why = `a credit model's training keys may include the person's; erase again after the next build of ${[...tables].join(' and ')}`;
+  return [{ place: trainingKeysPlace, rows: null, why, needsAction: true }];
+};
+
 /** Classifies the search results into data that remains and data that will expire. */
 export const leftoversOf = ({
   dryRun,
@@ -172,6 +184,7 @@ export const leftoversOf = ({
   replicas,
   lake,
   publications,
+  trainingKeys,
 }: Searched): Leftovers => {
   const placeOf = ({ table, column, rows }: DatabaseFinding): Location => ({
     place: `database ${table}.${column}`,
@@ -226,6 +239,7 @@ export const leftoversOf = ({
         why: 'a copy of the credit decisions, which goes when they do',
       })),
       ...inPublications(publications, inLake, lake),
+      ...inUnmonitoredKeys(trainingKeys),
       ...store.map(({ folder, retention }) => ({
         place: `store ${folder}`,
         rows: null,
@@ -247,6 +261,9 @@ export const leftoversOf = ({
         ? lake.exported.map((table) =>
             expires(`lake ${table}`, 'current rows within a minute, then with the older snapshots'),
           )
+        : []),
+      ...(trainingKeys.some(({ isMonitored }) => isMonitored)
+        ? [expires(trainingKeysPlace, "at the credit model's next monitoring")]
         : []),
       ...(hasFiles && !broadHold ? [expires(documentsPlace, 'after a day')] : []),
     ],

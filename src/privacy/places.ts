@@ -11,6 +11,7 @@ import {
   withLakeDeps,
 } from '../lake/lake.ts';
 import { eraseFromMandates, mandatesOfPerson } from '../mandates/mandates.ts';
+import { eraseTrainingKeys } from '../models/models.ts';
 import {
   eraseOrders,
   eraseOrphanedMessages,
@@ -205,6 +206,12 @@ const lake = {
   },
 } satisfies PlaceIn<'lake'>;
 
+/** Hashes of the keys of rows that credit models were trained on. `lake` finds those rows. */
+const trainingKeys = {
+  find: async () => ({}),
+  erase: ({ config, db: pool, lake, dryRun }) => eraseTrainingKeys({ config, pool, lake }, { dryRun }),
+} satisfies PlaceIn<'lake'>;
+
 const copiesOfTables = async (installation: Installation, { lake = [] }: Earlier) => {
   const tables = lake.map(({ table }) => table);
   return { publications: await publicationsOf(installation, tables) };
@@ -287,7 +294,7 @@ export const places = {
   // could not find the mentions without them. So does mail, which is found by their addresses.
   database: { reports, freeText, mail, desk, mandates },
   // Only after the erasure is in the recovery journal, so that a restore cannot partly undo it.
-  lake: { lake },
+  lake: { lake, trainingKeys },
   // A restore does not bring these back, so they are not replayed.
   rest: { publications, store, replicas, columns },
 } satisfies { [Stage in keyof StageInputs]: Record<string, PlaceIn<Stage>> };

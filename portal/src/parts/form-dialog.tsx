@@ -10,12 +10,15 @@ export const FormDialog = ({
   action,
   send,
   close,
+  disabled = false,
   children,
 }: {
   title: string;
   action: string;
   send: ReturnType<typeof useAction<[]>>;
   close: () => void;
+  /** Whether the form may not be sent yet. */
+  disabled?: boolean;
   children: ReactNode;
 }) => {
   const id = useId();
@@ -30,7 +33,7 @@ export const FormDialog = ({
           <Button variant="default" onClick={close}>
             Fechar
           </Button>
-          <Button type="submit" form={id} loading={send.busy}>
+          <Button type="submit" form={id} loading={send.busy} disabled={disabled}>
             {action}
           </Button>
         </>

@@ -6,7 +6,7 @@ import { openCommandOutbox } from '../../platform/messaging/command-outbox.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { readDefinition } from '../definition/registry.ts';
 import { callersOf } from '../gate/callers.ts';
-import { cutOffWarnings } from '../gate/fairness.ts';
+import { objectionsAtCutOff } from '../gate/fairness.ts';
 import { judge } from '../gate/objections.ts';
 import {
   type Overruling,
@@ -21,7 +21,7 @@ import { definitionChangeOf } from '../lifecycle/definition-change.ts';
 import { type ApprovalTarget, effectOf } from '../lifecycle/effect.ts';
 import { trainKind } from '../lifecycle/train.ts';
 import { monitorKind } from '../monitoring/monitor.ts';
-import { objectionLine, objectionText } from '../versions/objection-wording.ts';
+import { objectionLine } from '../versions/objection-wording.ts';
 import { currentRoles, formerChampion, isRetired, promote, retire } from '../versions/roles.ts';
 import { findVersion } from '../versions/versions.ts';
 import { warnOfEdits, warnOfManualCutOff } from './edits.ts';
@@ -176,27 +176,36 @@ export const cutOffCommand = async (
   context: CliContext,
   name: string,
   score: WantedCutOff | undefined,
-  { approval, reason, dryRun, json }: CutOffOptions,
+  { approval, reason, dryRun, json, overrule }: CutOffOptions,
 ): Promise<void> => {
   const cutOffOrRate = requestedCutOff(score, approval);
   const pool = await context.postgres();
   const effect = await effectOf(pool, name, { cutOff: cutOffOrRate });
   const wanted = score ?? effect.after.cutOff;
-  const request = { ...requester(reason), definition: await readDefinition(context.config(), name) };
+  const request = {
+    ...requester(reason),
+    definition: await readDefinition(context.config(), name),
+    overrule,
+  };
   const status = dryRun
     ? ('dry_run' as const)
     : await transaction(pool, (tx) => requestCutOff(tx, name, wanted, request));
 
   const { version: champion, cutOff } = effect.after;
   await warnOfEdits(context, name, champion);
-  for (const warning of await cutOffWarnings(pool, { model: name, number: champion }, cutOff))
-    context.stderr.write(`warning: at ${cutOff} points, ${objectionText(warning)}\n`);
+  const found = dryRun ? await objectionsAtCutOff(pool, { model: name, number: champion }, cutOff) : [];
+  const objections = standingObjections(found, { overrule }).map(objectionLine);
 
   const meaning = await cutOffMeaning(pool, name, champion);
   const lines = {
     applied: [`${name} ${showCutOff(meaning)}`, ...effectLines(effect)],
     requested: [`cut-off ${statedCutOff(wanted)} ${awaitsSecondPerson}`, ...effectLines(effect)],
-    dry_run: [...effectLines(effect), nothingChanged],
+    dry_run: [...effectLines(effect), ...objections.map((each) => `objection: ${each}`), nothingChanged],
   }[status];
-  await writeOutput(context, json, { model: name, ...meaning, status, effect }, lines.join('\n'));
+  await writeOutput(
+    context,
+    json,
+    { model: name, ...meaning, status, effect, ...(dryRun && { objections }) },
+    lines.join('\n'),
+  );
 };

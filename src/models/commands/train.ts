@@ -14,11 +14,10 @@ import { unpinSnapshots } from '../lifecycle/training-snapshots.ts';
 import { monitorModel } from '../monitoring/monitor.ts';
 import { isPromotedByGate } from '../monitoring/retraining.ts';
 import { hasTooLittleData } from '../monitoring/too-little-data.ts';
-import { readValidation, type Validation } from '../training/validation.ts';
 import type { Objection } from '../versions/objection-wording.ts';
 import { changesBeyondWording } from '../versions/rewording.ts';
 import { currentRoles, isRetired } from '../versions/roles.ts';
-import { findVersion, listVersions, loadTrained, type Version } from '../versions/versions.ts';
+import { findVersion, listVersions, loadTrained } from '../versions/versions.ts';
 import { cutOffInterval, intervalLines } from './calibration-text.ts';
 import { warnOfEdits, warnOfManualCutOff, warnOfMissingFile } from './edits.ts';
 import { callerLines, comparisonLines, indented } from './effect-text.ts';
@@ -227,22 +226,6 @@ export const reproduceCommand = (
     );
   });
 
-const unpinnedText = (
-  { model, number }: Version,
-  tables: readonly string[],
-  validation: Validation | undefined,
-): string => {
-  if (tables.length === 0) {
-    return `version ${number} of ${model} pins no snapshot`;
-  }
-
-  const released = `version ${number} of ${model} no longer pins ${tables.join(', ')}; it still decides, but can no longer be reproduced`;
-  const isUndated = validation?.months.every(({ name }) => name === null) ?? false;
-  return isUndated
-    ? `${released}\n  its data has no dates, so once its snapshots are gone it cannot be monitored either: after the erasure, train and promote a new version`
-    : released;
-};
-
 /** Runs `lastro model unpin`, which removes the tags of one or all versions. */
 export const unpinCommand = (
   context: CliContext,
@@ -256,12 +239,14 @@ export const unpinCommand = (
 
     const given = { by: runOrigin().startedBy, reason, at: deps.clock() };
     const unpinned: { version: number; tables: string[] }[] = [];
-    const lines: string[] = [];
     for (const version of versions) {
-      const tables = await unpinSnapshots(deps, version, given);
-      unpinned.push({ version: version.number, tables });
-      lines.push(unpinnedText(version, tables, await readValidation(deps.pool, version)));
+      unpinned.push({ version: version.number, tables: await unpinSnapshots(deps, version, given) });
     }
 
+    const lines = unpinned.map(({ version, tables }) =>
+      tables.length === 0
+        ? `version ${version} of ${name} pins no snapshot`
+        : `version ${version} of ${name} no longer pins ${tables.join(', ')}; it still decides, but can no longer be reproduced`,
+    );
     await writeOutput(context, json, unpinned, lines.join('\n'));
   });

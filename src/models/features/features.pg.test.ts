@@ -243,7 +243,7 @@ test('each numeric code of a protected attribute stays a separate group, even if
   ]);
 });
 
-test('"Norte" and "norte " form one group in a model\'s fairness check, and a cut-off that is unfair to that group triggers a warning', async () => {
+test('"Norte" and "norte " form one group in a model\'s fairness check, and a cut-off that is unfair to that group must be overruled', async () => {
   const grupo = `CASE WHEN NOT mau THEN 'Sul' WHEN id % 2 = 0 THEN 'Norte' ELSE 'norte ' END AS regiao`;
   const applications = model.applications.replace('cpf,', `cpf, ${grupo},`);
   await desk.define({ ...model, name: 'grupos', applications, groups: ['regiao'] });
@@ -251,13 +251,19 @@ test('"Norte" and "norte " form one group in a model\'s fairness check, and a cu
   const { groups } = await readValidation(desk.db, { model: 'grupos', number: 1 });
   expect(groups[0].segments.map(({ name }) => name)).toEqual(['Norte', 'Sul']);
   await desk.model('promote', 'grupos', '1', '--reason', 'first', '--despite-objections');
-  const { stderr } = await runCommand(register, ['model', 'cut-off', 'grupos', '15%', '--reason', 'x'], {
-    pool: desk.db,
+  await desk.model('cut-off', 'grupos', '0', '--reason', 'fair');
+  const setCutOff = (...flags) => desk.model('cut-off', 'grupos', '15%', '--reason', 'x', ...flags);
+
+  await expect(setCutOff()).rejects.toThrow(/regiao is Norte are approved.*add --overrule fairness:regiao$/);
+  expect(await setCutOff('--dry-run')).toMatchObject({
+    cutOff: 0,
+    objections: [expect.stringContaining('[fairness:regiao]')],
   });
-  expect(stderr).toContain('applicants whose regiao is Norte are approved');
+
+  expect(await setCutOff('--overrule', 'fairness:regiao')).toMatchObject({ status: 'applied' });
 });
 
-test('the API and the command warn about an unfair cut-off, both while it awaits approval and once it applies', async () => {
+test('each of two people must overrule an unfair cut-off, by command or API, and the model keeps showing it', async () => {
   const applications = model.applications.replace('cpf,', `cpf, if(mau, 'Norte', 'Sul') AS regiao,`);
   const declared = { applications, groups: ['regiao'], approve: { from: 0 }, promote: 'two_people' };
   await desk.define({ ...model, ...declared, name: 'dupla' });
@@ -275,10 +281,21 @@ test('the API and the command warn about an unfair cut-off, both while it awaits
     warnings: [expect.stringContaining(warning)],
     warningWords: [expect.stringContaining('Quem tem regiao = Norte')],
   };
-  const { stderr } = await run('ana', 'cut-off', 'dupla', '15%');
-  expect(await view()).toMatchObject({ warnings: [], pending: [warned] });
-  expect(stderr).toContain(warning);
-  await run('bia', 'cut-off', 'dupla', '15%');
+  const overrule = ['fairness:regiao'];
+  await run('ana', 'cut-off', 'dupla', '15%', '--overrule', 'fairness:regiao');
+  expect(await view()).toMatchObject({
+    warnings: [],
+    pending: [{ ...warned, overruled: warned.warnings, effect: { objectionIds: overrule } }],
+  });
+
+  const bia = await desk.token('CRD01', 'models:write');
+  const approve = (more) =>
+    desk.call('POST', '/v1/models/dupla/cut-off', {
+      as: bia,
+      body: { maxProbability: 0.15, reason: 'x', ...more },
+    });
+  expect((await approve({})).status).toBe(409);
+  expect((await approve({ overrule })).status).toBe(200);
   expect(await view()).toMatchObject({ ...warned, pending: [] });
 });
 

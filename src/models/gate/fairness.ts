@@ -71,8 +71,8 @@ export const uncheckedGroupNotices = (
     .filter((group) => !fairnessGroupsOf(candidate).includes(group))
     .map((subject) => ({ code: 'unchecked-group', subject, champion: champion.number }));
 
-/** Returns the fairness objections to a stored version at a cut-off. They do not prevent the cut-off from being set. */
-export const cutOffWarnings = async (
+/** Returns the fairness objections to a stored version at a cut-off. */
+export const objectionsAtCutOff = async (
   db: Db,
   version: { readonly model: string; readonly number: number },
   cutOff: number,

@@ -3,6 +3,7 @@ import type { OutboxDeps } from '../../platform/messaging/outbox.ts';
 import type { Tx } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import type { ModelDeclaration } from '../definition/declaration.ts';
+import { objectionsAtCutOff } from '../gate/fairness.ts';
 import { judge } from '../gate/objections.ts';
 import { cutOffFor, looksLikePercentage } from '../scorecard/calibration.ts';
 import {
@@ -99,7 +100,9 @@ export const requestPromotion = async (
 
   const { objections, settled } = await judge(tx, version);
   const standing = standingObjections(objections, request);
-  if (standing.length > 0) throw new ObjectionsError(model, number, standing);
+  if (standing.length > 0) {
+    throw new ObjectionsError(`version ${number} of ${model} may not become the champion`, standing);
+  }
 
   const { from: cutOff, maxProbability = null } = (await loadWithCutOff(tx, model, number)).approve;
   const overruled = [...objections, ...settled];
@@ -135,12 +138,13 @@ export const requireCutOffUnit = (wanted: WantedCutOff): void => {
 /**
  * Sets the lowest score, or the highest probability of default, that the champion approves, without retraining.
  * @throws NoChampionError, CutOffUnitError
+ * @throws ObjectionsError the cut-off fails the gate's fairness check, which is not overruled
  */
 export const requestCutOff = async (
   tx: Tx,
   model: string,
   wanted: WantedCutOff,
-  request: Requester,
+  request: Requester & Overruling,
 ): Promise<ChangeStatus> => {
   requireCutOffUnit(wanted);
   await lockRoles(tx, model);
@@ -151,10 +155,25 @@ export const requestCutOff = async (
   const probability = typeof wanted === 'number' ? undefined : wanted.probability;
   const cutOff = typeof wanted === 'number' ? wanted : cutOffFor(calibration, wanted.probability);
   if (before === cutOff && probability === approve.maxProbability) return 'applied';
+
   const version = await findVersion(tx, model, String(champion));
-  const terms = { value: cutOff, cutOff, maxProbability: probability ?? null, overruled: [] };
+  const overruled = await objectionsAtCutOff(tx, version, cutOff);
+  const standing = standingObjections(overruled, request);
+  if (standing.length > 0) {
+    throw new ObjectionsError(`the cut-off of ${model} may not become ${cutOff} points`, standing);
+  }
+
+  const terms = { value: cutOff, cutOff, maxProbability: probability ?? null, overruled };
   const reason = await authorize(tx, version, { change: 'cut_off', ...terms }, request);
   if (reason === undefined) return 'requested';
-  await storeCutOff(tx, version, { by: request.by, at: request.at, reason, before, cutOff, probability });
+  await storeCutOff(tx, version, {
+    by: request.by,
+    at: request.at,
+    reason,
+    before,
+    cutOff,
+    probability,
+    overruled,
+  });
   return 'applied';
 };

@@ -7,6 +7,7 @@ import type { Db } from '../../platform/postgres/pool.ts';
 import { sum } from '../../shared/sum.ts';
 import { callersOf, callersSchema } from '../gate/callers.ts';
 import { aucComparisonSchema, readAucComparison, readPairing } from '../gate/comparisons.ts';
+import { objectionsAtCutOff } from '../gate/fairness.ts';
 import { enoughApplications } from '../monitoring/drift.ts';
 import { lastMonitoredMonth, readMonitoredSwaps, readMonitoringResult } from '../monitoring/monitor.ts';
 import { rate } from '../monitoring/report.ts';
@@ -17,7 +18,7 @@ import { type SwapCounts, withSides } from '../training/swap-counts.ts';
 import { applicationsOf, readValidation, type Segment } from '../training/validation.ts';
 import type { ModelChange } from '../versions/approvals.ts';
 import { loadWithCutOff } from '../versions/cut-off.ts';
-import { objectionWords } from '../versions/objection-wording.ts';
+import { objectionId, objectionWords } from '../versions/objection-wording.ts';
 import { currentRoles } from '../versions/roles.ts';
 import { listVersions } from '../versions/versions.ts';
 import { NoChampionError, type WantedCutOff } from './changes.ts';
@@ -48,6 +49,11 @@ export const effectSchema = z
       .describe('Present if there are newer applications, which the champion scores at its next monitoring.'),
     before: policy.nullable().describe('Null if there is no champion.'),
     after: policy,
+    objectionIds: z
+      .array(z.string())
+      .optional()
+      .describe('Present if a new cut-off of the champion fails the fairness check: the ids for `overrule`.'),
+    objectionWords: z.array(z.string()).optional().describe('Those objections in Portuguese.'),
     swapSet: swapSetSchema
       .optional()
       .describe(
@@ -238,6 +244,8 @@ export const effectOf = async (db: Db, model: string, proposed: Proposed): Promi
   const awaitsMonitoring = champion === next && (await lacksNewerMonths(db, model, after));
   const replaces = champion !== undefined && champion !== next;
   const callers = replaces && (await callersOf(db, model, champion, next));
+  const changesCutOff = champion === next && proposed.cutOff !== undefined;
+  const objections = changesCutOff ? await objectionsAtCutOff(db, { model, number: next }, later.cutOff) : [];
 
   return {
     applications: Math.round(applicationsOf(after.scores)),
@@ -246,6 +254,10 @@ export const effectOf = async (db: Db, model: string, proposed: Proposed): Promi
     ...(awaitsMonitoring && { awaitsMonitoring }),
     before: former,
     after: later,
+    ...(objections.length > 0 && {
+      objectionIds: objections.map(objectionId),
+      objectionWords: objections.map(objectionWords),
+    }),
     ...(former && swaps && { swapSet: swapSetOf(swaps, { before: former.cutOff, after: later.cutOff }) }),
     ...(comparison && { comparison }),
     ...(callers && { callers: { ...callers, words: callerWords(callers) } }),

@@ -1,7 +1,8 @@
 /** Tags keep a version's training snapshots from expiring, so that it can be reproduced, until someone unpins them. */
 import { createTag, dropTag, findTable, type Lake } from '../../lake/lake.ts';
-import type { Db, Tx } from '../../platform/postgres/pool.ts';
+import type { Tx } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
+import { type KeysDeps, storeTrainingKeys } from '../monitoring/training-keys.ts';
 import type { TrainingAsOf } from '../training/people.ts';
 import { readProvenance, type Version } from '../versions/versions.ts';
 
@@ -20,10 +21,13 @@ export const pinSnapshots = async (
 
 /** Lets a version's snapshots expire, and returns the tables in which it still pinned one. */
 export const unpinSnapshots = async (
-  { lake, pool }: { lake: Lake; pool: Db },
+  deps: KeysDeps,
   version: Version,
   { by, reason, at }: { by: string; reason: string; at: Date },
 ): Promise<string[]> => {
+  const { lake, pool } = deps;
+  await storeTrainingKeys(deps, version);
+
   const { moment } = await readProvenance(pool, version);
   const tables: string[] = [];
   for (const table of Object.keys(moment.snapshots)) {

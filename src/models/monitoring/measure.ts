@@ -23,6 +23,7 @@ import { oncePerFinding } from './findings.ts';
 import { recentMonths } from './recent-months.ts';
 import type { Report } from './report.ts';
 import { rulesInLake } from './rule-figures.ts';
+import { type KeysDeps, keyHashSql, readTrainingKeys } from './training-keys.ts';
 import { type DefaultsContext, defaultAlerts } from './vintages/default-alerts.ts';
 import { portfolioAlerts } from './vintages/portfolio-alerts.ts';
 import { ageFigures } from './vintages/progress.ts';
@@ -69,27 +70,28 @@ export const countBy = async (
 
 /**
  * Loads today's applicants into the DuckDB session, with the definition that a version was trained from. In a data set
- * without dates, rows added since its snapshots count as applications of this month.
+ * without dates, rows added since its training count as applications of this month.
  * @returns the day up to which loans have matured
  */
 const gatherCurrent = async (
-  deps: PeopleDeps,
-  version: TrainedVersion,
+  deps: KeysDeps,
+  version: TrainedVersion & { readonly number: number },
   now: TrainingAsOf,
   signal?: AbortSignal,
 ): Promise<string> => {
   const { connection } = deps.session;
   const { artefact, moment: trained } = version;
   const declaration = scoringDeclaration(version);
-  const options = { algorithm: artefact.algorithm ?? 1, signal };
-  const { knownUntil } = await gatherPeople(deps, declaration, now, { ...options, awaitsDefaults: true });
+  const options = { algorithm: artefact.algorithm ?? 1, awaitsDefaults: true, signal };
+  const { knownUntil } = await gatherPeople(deps, declaration, now, options);
 
   const [row] = await allRows(connection, `SELECT max(_mes) = ${undatedMonth} AS sem_data FROM ${people}`);
   if (row?.['sem_data'] !== true || isDeepStrictEqual(now.snapshots, trained.snapshots)) return knownUntil;
 
-  await gatherPeople(deps, declaration, trained, { ...options, into: 'conhecidas' });
   await connection.run(
-    `UPDATE ${people} SET _mes = date_trunc('month', ${dateSql(now.asOf)}) WHERE _chave NOT IN (SELECT _chave FROM conhecidas)`,
+    `UPDATE ${people} SET _mes = date_trunc('month', ${dateSql(now.asOf)})
+     WHERE ${keyHashSql} NOT IN (SELECT unnest(string_split($1, ',')))`,
+    [await readTrainingKeys(deps, version.number, version, signal)],
   );
   return knownUntil;
 };
@@ -109,8 +111,8 @@ const sharesByMonth = async (
 
 /** Measures the champion on the lake's applications as of a given day. */
 export const measure = async (
-  deps: PeopleDeps,
-  version: TrainedVersion,
+  deps: KeysDeps,
+  version: TrainedVersion & { readonly number: number },
   { asOf, errors, open }: Pick<DefaultsContext, 'errors' | 'open'> & { readonly asOf: string },
   signal?: AbortSignal,
 ): Promise<{ report: Omit<Report, 'comparison'>; scores: Scores }> => {

@@ -17,6 +17,7 @@ import { findVersion, listVersions, loadTrained, type TrainedVersion } from '../
 import { withOneDrift } from './alerts.ts';
 import { compareChallenger } from './challenger.ts';
 import { currentReports } from './current-reports.ts';
+import { completeKeyErasures } from './erase-training-keys.ts';
 import { isSameFinding, withEscalations, withTitles } from './findings.ts';
 import { measureLive } from './live.ts';
 import { liveAlerts } from './live-alerts.ts';
@@ -92,7 +93,7 @@ const measureChampion = async (
   const version = await findVersion(pool, model, String(number));
   const errors = version.evaluation.calibrationSample?.errors;
   const open = previous && previous.asOf <= asOf ? previous.alerts : [];
-  const { report, scores } = await measure(deps, trained, { asOf, errors, open }, signal);
+  const { report, scores } = await measure(deps, { ...trained, number }, { asOf, errors, open }, signal);
 
   const validation = await readValidation(pool, version);
   const distributions = {
@@ -147,7 +148,7 @@ export const monitorModel = async (
     ...(await loadTrained(pool, model, number)),
     artefact: await loadWithCutOff(pool, model, number),
   });
-  return runUnderLease(
+  const monitored = await runUnderLease(
     { pool, clock, signal },
     { kind: monitorKind, subject: model, source: 'lake', input: { model } },
     async (run) => {
@@ -207,6 +208,9 @@ export const monitorModel = async (
       return { ...result, isStored: true };
     },
   );
+
+  await completeKeyErasures(deps, model);
+  return monitored;
 };
 
 /**

@@ -15,7 +15,7 @@ export type ModelChange = {
    * probability rather than the points.
    */
   readonly maxProbability: number | null;
-  /** The gate's objections that a promotion overrules. */
+  /** The gate's objections that the change overrules. */
   readonly overruled: readonly Objection[];
 };
 

@@ -2,6 +2,7 @@ import { type Db, prepared, type Tx } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { cutOffFor } from '../scorecard/calibration.ts';
 import type { Artefact } from '../training/artefact.ts';
+import { type Objection, objectionText } from './objection-wording.ts';
 import { loadArtefact, type Version } from './versions.ts';
 
 export type CutOffChange = {
@@ -90,9 +91,15 @@ export const loadWithCutOff = async (db: Db, model: string, number: number): Pro
 export const storeCutOff = async (
   tx: Tx,
   { model, number, areaId }: Version,
-  change: CutOffValue & { by: string; at: Date; reason: string; before: number },
+  change: CutOffValue & {
+    by: string;
+    at: Date;
+    reason: string;
+    before: number;
+    overruled?: readonly Objection[];
+  },
 ): Promise<void> => {
-  const { by, at, reason, before, cutOff, probability = null } = change;
+  const { by, at, reason, before, cutOff, probability = null, overruled = [] } = change;
   await tx.query(
     `INSERT INTO model_cut_offs (model, number, cut_off, probability, declared, changed_by, changed_at, reason)
      VALUES ($1, $2, $3, $4, $5, $6, $7, $8)`,
@@ -107,6 +114,12 @@ export const storeCutOff = async (
       reason,
     ],
   );
-  const detail = { before, cutOff, probability, reason };
+  const detail = {
+    before,
+    cutOff,
+    probability,
+    reason,
+    ...(overruled.length > 0 && { overruled: overruled.map(objectionText) }),
+  };
   await recordAudit(tx, { at, by, areaId, action: 'model.cut_off', resource: `${model} ${number}`, detail });
 };

@@ -190,12 +190,10 @@ export const retire = async (
 };
 
 export class ObjectionsError extends ExpectedError {
-  constructor(model: string, number: number, objections: readonly Objection[]) {
+  /** @param refusal what may not happen, such as `version 2 of giro may not become the champion` */
+  constructor(refusal: string, objections: readonly Objection[]) {
     const flags = objections.map((each) => `--overrule ${objectionId(each)}`).join(' ');
-    super(
-      `version ${number} of ${model} may not become the champion: ${objections.map(objectionText).join('; ')}. To overrule the gate, add ${flags}`,
-      1,
-    );
+    super(`${refusal}: ${objections.map(objectionText).join('; ')}. To overrule the gate, add ${flags}`, 1);
     this.name = 'ObjectionsError';
   }
 }

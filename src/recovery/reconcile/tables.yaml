@@ -113,6 +113,7 @@ back:
   - model_change_requests
   - model_comparisons
   - model_reports
+  - model_training_keys
   - model_validations
   - model_versions
   - mudancas_a_propagar

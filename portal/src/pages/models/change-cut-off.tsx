@@ -1,3 +1,4 @@
+import { Checkbox } from '@mantine/core';
 import { useState } from 'react';
 import type { CreditModel } from '../../../../src/client/openapi.ts';
 import { ApiProblem } from '../../api/problem.ts';
@@ -7,7 +8,7 @@ import { AreaField, SegmentField, TextField } from '../../parts/field.tsx';
 import { FormDialog } from '../../parts/form-dialog.tsx';
 import { useDesk } from '../../session/session.tsx';
 import { type CutOffUnit, cutOffPointer, readCutOff, unreachableApproval } from './cut-off-form.ts';
-import { EffectPreview } from './effect.tsx';
+import { FetchedEffect, useEffectOf } from './effect.tsx';
 
 const units = [
   { value: 'points', name: 'Pontuação' },
@@ -34,6 +35,13 @@ export const ChangeCutOff = ({
   const [texts, setTexts] = useState({ points: String(requested?.value ?? cutOff), approval: '' });
   const [reason, setReason] = useState('');
   const wanted = readCutOff(unit, texts[unit]);
+  const isComplete = !('pointer' in wanted);
+  const preview = useEffectOf(
+    { model, version },
+    { wanted: isComplete ? wanted : undefined, when: isComplete },
+  );
+  const { objectionIds = [], objectionWords = [] } = (isComplete && preview.data) || {};
+  const [overrule, setOverrule] = useState<string[]>([]);
 
   const pointsFor = async (approvalRate: number): Promise<number> => {
     try {
@@ -56,13 +64,20 @@ export const ChangeCutOff = ({
     const maxProbability = requested?.value === points ? requested.maxProbability : null;
     await call('POST /v1/models/{model}/cut-off', {
       path: { model },
-      body: maxProbability === null ? { cutOff: points, reason } : { maxProbability, reason },
+      body:
+        maxProbability === null ? { cutOff: points, reason, overrule } : { maxProbability, reason, overrule },
     });
     close();
   });
 
   return (
-    <FormDialog title="Mudar o ponto de corte?" action="Mudar" send={change} close={close}>
+    <FormDialog
+      title="Mudar o ponto de corte?"
+      action="Mudar"
+      send={change}
+      close={close}
+      disabled={objectionIds.some((id) => !overrule.includes(id))}
+    >
       <p>Vale para as próximas propostas, sem novo treino, e fica na trilha de auditoria.</p>
       <SegmentField
         label="Definir por"
@@ -70,6 +85,7 @@ export const ChangeCutOff = ({
         value={unit}
         onChange={(chosen) => {
           change.clear();
+          setOverrule([]);
           setUnit(chosen === 'approval' ? 'approval' : 'points');
         }}
       />
@@ -83,10 +99,22 @@ export const ChangeCutOff = ({
         value={texts[unit]}
         onChange={(text) => {
           change.clear();
+          setOverrule([]);
           setTexts({ ...texts, [unit]: text });
         }}
       />
-      {!('pointer' in wanted) && <EffectPreview model={model} version={version} wanted={wanted} />}
+      {isComplete && <FetchedEffect answer={preview} />}
+      {objectionIds.length > 0 && (
+        <Checkbox.Group
+          label="Este corte não atende ao critério de equidade. Marque cada objeção pela qual você responde:"
+          value={overrule}
+          onChange={setOverrule}
+        >
+          {objectionIds.map((id, at) => (
+            <Checkbox key={id} value={id} label={objectionWords[at]} mt="xs" />
+          ))}
+        </Checkbox.Group>
+      )}
       <AreaField
         label="Por quê"
         pointer="/reason"

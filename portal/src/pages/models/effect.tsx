@@ -1,5 +1,7 @@
+import type { UseQueryResult } from '@tanstack/react-query';
 import type { CreditModelEffect } from '../../../../src/client/openapi.ts';
 import { quantity } from '../../../../src/shared/wording/formats.ts';
+import type { ApiProblem } from '../../api/problem.ts';
 import { count } from '../../format.ts';
 import { useApiQuery } from '../../parts/api-query.ts';
 import { Notice } from '../../parts/notice.tsx';
@@ -142,23 +144,22 @@ export const Effect = ({ effect }: { effect: CreditModelEffect }) => {
   );
 };
 
-/** Fetches and shows the effect of letting a version decide, with its own cut-off or the given one. */
-export const EffectPreview = ({
-  model,
-  version,
-  wanted,
-}: {
-  model: string;
-  version: number;
-  wanted?: Wanted;
-}) => {
-  const answer = useApiQuery('GET /v1/models/{model}/versions/{version}/effect', {
+type EffectQuery = UseQueryResult<CreditModelEffect, ApiProblem>;
+
+/** Fetches the effect of letting a version decide, with its own cut-off or the given one. */
+export const useEffectOf = (
+  { model, version }: { model: string; version: number },
+  { wanted, when }: { wanted?: Wanted | undefined; when?: boolean } = {},
+): EffectQuery =>
+  useApiQuery('GET /v1/models/{model}/versions/{version}/effect', {
     path: { model, version: String(version) },
     query: { ...wanted },
+    when,
     keep: true,
     uncached: true,
   });
 
+export const FetchedEffect = ({ answer }: { answer: EffectQuery }) => {
   if (answer.error?.type === 'validation-failed') {
     return <p className="soft">{unreachableApproval.text}</p>;
   }
@@ -168,3 +169,8 @@ export const EffectPreview = ({
     </QueryResult>
   );
 };
+
+/** Fetches and shows the effect of letting a version decide. */
+export const EffectPreview = (version: { model: string; version: number }) => (
+  <FetchedEffect answer={useEffectOf(version)} />
+);

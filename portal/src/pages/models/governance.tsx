@@ -38,7 +38,6 @@ export const Pending = ({ model: { pending } }: { model: CreditModel }) =>
               </p>
             ))}
             {request.effect && <Effect effect={request.effect} />}
-            <Unfair words={request.warningWords} />
           </li>
         ))}
       </ul>
