@@ -98,6 +98,24 @@ export const dataTests = (): void => {
     await form.getByRole('button', { name: 'Mudar', exact: true }).click();
     await form.waitFor({ state: 'detached' });
 
+    // This portfolio treats its states alike, so the objection is added to the preview.
+    const unfair = { objectionIds: ['fairness:uf'], objectionWords: ['Quem tem uf = AM é menos aprovado.'] };
+    await page.route(/\/effect\?cutOff=600$/, async (route) => {
+      await route.fulfill({ json: { ...(await (await route.fetch()).json()), ...unfair } });
+    });
+    await button('Mudar o corte').click();
+    await form.getByLabel('Menor pontuação aprovada').fill('600');
+    await form.getByLabel('Por quê').fill('Comitê de 17/12');
+    const objection = form.getByLabel('Quem tem uf = AM');
+    const send = form.getByRole('button', { name: 'Mudar', exact: true });
+    await objection.waitFor();
+    expect(await send.isDisabled()).toBe(true);
+
+    await objection.check();
+    const [request] = await Promise.all([page.waitForRequest(/\/cut-off$/), send.click()]);
+    expect(request.postDataJSON()).toMatchObject({ cutOff: 600, overrule: ['fairness:uf'] });
+    await form.waitFor({ state: 'detached' });
+
     await button('Voltar à anterior').click();
     await page.getByLabel('Por quê').fill('Erro no cadastro');
     await button('Voltar').click();
