@@ -587,11 +587,9 @@ it('joins 50,000 masked customers exactly by their pseudonym, in the API and in 
   const query = async (sql: string) =>
     (await site.desk.call<{ rows: unknown[][] }>('POST', '/v1/sql', { as, body: { sql } })).body;
 
-  const byMask = await query(join('cpf'));
-  expect(byMask.rows[0]?.[1]).toBeGreaterThan(5_000_000);
-  expect(byMask).toMatchObject({
-    notices: [base, saldos].map((table) => ({ table, message: expect.stringContaining('cpf_pseudonimo') })),
-  });
+  const byMask = await site.desk.call('POST', '/v1/sql', { as, body: { sql: join('cpf') } });
+  expect(byMask.status).toBe(422);
+  expect(JSON.stringify(byMask.body)).toContain('cpf_pseudonimo');
   expect(await query(join('cpf_pseudonimo'))).toMatchObject({ rows: [[50_000, 5_000_000]], notices: [] });
 
   await set(base, saldos, '--personal', `${base}.cpf_pseudonimo,${saldos}.cpf_pseudonimo`);
