@@ -9,6 +9,7 @@ import { openModelDesk } from '../../../test/models/model-desk.ts';
 import { definitionWarnings } from '../../plans/plans.ts';
 import { registerFile } from '../../platform/cli/registered-files.ts';
 import { parseConfig } from '../../platform/config.ts';
+import { noticeTexts } from '../../shared/notice.ts';
 import { versionHistory } from '../report/history.ts';
 import { pendingChanges } from '../versions/approvals.ts';
 import { loadWithCutOff } from '../versions/cut-off.ts';
@@ -283,7 +284,7 @@ describe('a mistake that only the data show', () => {
 describe('a mistake that the file alone shows', () => {
   const warningsInFile = async () => {
     const env = { LASTRO_HOME: desk.home, LASTRO_MODELS: desk.folder };
-    return (await definitionWarnings({ config: parseConfig(env), env })).filter((line) =>
+    return noticeTexts(await definitionWarnings({ config: parseConfig(env), env })).filter((line) =>
       line.includes('arquivo.ts'),
     );
   };
