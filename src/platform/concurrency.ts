@@ -1,4 +1,5 @@
 import { addAbortListener } from 'node:events';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 
 /** Runs tasks one at a time, in the order of submission. */
 export type SerialQueue = <T>(work: () => Promise<T>) => Promise<T>;
@@ -58,4 +59,15 @@ export const unlessAborted = async <T>(work: Promise<T>, signal: AbortSignal | u
   const aborted = Promise.withResolvers<never>();
   using _listener = addAbortListener(signal, () => aborted.reject(signal.reason));
   return await Promise.race([work, aborted.promise]);
+};
+
+const maxTurnMs = 10;
+let turnBegan = 0;
+
+/** Lets timers, signals and sockets run now and then, during a long series of synchronous reads. */
+export const yieldAtTimes = async (): Promise<void> => {
+  if (performance.now() - turnBegan < maxTurnMs) return;
+
+  await nextTurn();
+  turnBegan = performance.now();
 };

@@ -1,7 +1,7 @@
 import { createReadStream, readFileSync, type Stats, statSync } from 'node:fs';
 import { open } from 'node:fs/promises';
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import { codeOf, messageOf } from '../../shared/errors.ts';
+import { yieldAtTimes } from '../concurrency.ts';
 import { FileError } from './file-error.ts';
 
 /** A file on disk, or bytes that were uploaded or pasted. `name` appears in messages. It can be read many times. */
@@ -18,17 +18,6 @@ const reasons: Readonly<Record<string, string>> = {
 /** Converts a file system error to a FileError. */
 export const unreadable = (name: string, error: unknown): FileError =>
   new FileError('unreadable', { name }, reasons[codeOf(error)] ?? messageOf(error));
-
-const maxTurnMs = 10;
-let turnBegan = 0;
-
-/** Lets timers, signals and sockets run now and then, during a long series of synchronous reads. */
-const yieldAtTimes = async (): Promise<void> => {
-  if (performance.now() - turnBegan < maxTurnMs) return;
-
-  await nextTurn();
-  turnBegan = performance.now();
-};
 
 /**
  * Describes a path, or returns undefined if it cannot be reached. The call is synchronous, because the thread pool would

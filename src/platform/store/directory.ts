@@ -1,12 +1,11 @@
 import { randomUUID } from 'node:crypto';
-import { constants as fsConstants } from 'node:fs';
+import { constants as fsConstants, lstatSync, opendirSync } from 'node:fs';
 import {
   type FileHandle,
   link,
   lstat,
   mkdir,
   open,
-  opendir,
   readdir,
   realpath,
   rename,
@@ -18,6 +17,7 @@ import {
 import { dirname, join, sep } from 'node:path';
 import { Readable } from 'node:stream';
 import { codeOf } from '../../shared/errors.ts';
+import { yieldAtTimes } from '../concurrency.ts';
 import { syncFolder } from '../sync-folder.ts';
 import { checkKey, temporaryPrefix } from './keys.ts';
 import { sliceRange } from './ranges.ts';
@@ -222,18 +222,29 @@ export async function* listDirectory(root: string, prefix: string): AsyncIterabl
   yield* walk(join(root, ...folderKey.split('/')), folderKey, prefix);
 }
 
+const unlessMissing = <Result>(read: () => Result): Result | undefined => {
+  try {
+    return read();
+  } catch (error) {
+    return ignoreMissing(error);
+  }
+};
+
+/** The calls are synchronous, because a table has a folder for each day, and the thread pool costs ten times as much. */
 async function* walk(folder: string, folderKey: string, prefix: string): AsyncIterable<StoredObject> {
-  const entries = await opendir(folder).catch(ignoreMissing);
+  using entries = unlessMissing(() => opendirSync(folder));
   if (!entries) return;
-  for await (const entry of entries) {
+
+  for (let entry = entries.readSync(); entry; entry = entries.readSync()) {
+    await yieldAtTimes();
     const key = `${folderKey}${entry.name}`;
+    const path = join(folder, entry.name);
     if (entry.name.startsWith(temporaryPrefix)) continue;
     if (entry.isDirectory()) {
       const below = `${key}/`;
-      if (below.startsWith(prefix) || prefix.startsWith(below))
-        yield* walk(join(folder, entry.name), below, prefix);
+      if (below.startsWith(prefix) || prefix.startsWith(below)) yield* walk(path, below, prefix);
     } else if (entry.isFile() && key.startsWith(prefix)) {
-      const found = await lstat(join(folder, entry.name)).catch(ignoreMissing);
+      const found = unlessMissing(() => lstatSync(path));
       if (found?.isFile()) yield { key, size: found.size, lastModified: found.mtime };
     }
   }
