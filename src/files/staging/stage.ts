@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { literalPath, quoteText } from '../../platform/duckdb/session.ts';
+import { ByteBuffer } from '../../platform/io/byte-buffer.ts';
 import type { Assumptions, Table } from '../reading/table.ts';
 import { rowReader } from '../reading/typed-table.ts';
 import type { Column } from '../tables/columns.ts';
@@ -62,25 +63,25 @@ const openStagingFile = async (
   const file = await open(path, 'wx', 0o600);
   // The buffer is reused for each batch, because a new one each time makes garbage collection expensive (see
   // `blocksOf`).
-  let buffer = Buffer.alloc(0);
-  let filled = 0;
+  const output = new ByteBuffer(0);
   let longest = 0;
   let isKept = false;
   const add = (content: string | Buffer): void => {
     longest = Math.max(longest, content.length);
 
-    const room = filled + 3 * content.length;
-    if (room > buffer.length) buffer = Buffer.concat([buffer.subarray(0, filled)], 2 * room);
-    filled += typeof content === 'string' ? buffer.write(content, filled) : content.copy(buffer, filled);
+    output.reserve(3 * content.length);
+    const { buffer, length } = output;
+    output.length +=
+      typeof content === 'string' ? buffer.write(content, length) : content.copy(buffer, length);
   };
   return {
     addLines: add,
     addRow: (values: readonly (string | null)[]): void => add(values.map(field).join(separator) + lineEnding),
     flush: async (minLength = 1): Promise<void> => {
-      if (filled < minLength) return;
+      if (output.length < minLength) return;
 
-      await file.writeFile(buffer.subarray(0, filled));
-      filled = 0;
+      await file.writeFile(output.written());
+      output.length = 0;
     },
     isEmpty: (): boolean => longest === 0,
     relation: (): string => {
