@@ -1,21 +1,25 @@
+// Calls that only touch names are synchronous, because a round trip to Node's thread pool costs ten times as much, and a
+// commit makes dozens. Reading, writing, flushing and deleting a file's bytes go through the pool.
+
 import { randomUUID } from 'node:crypto';
-import { constants as fsConstants, lstatSync, opendirSync } from 'node:fs';
 import {
-  type FileHandle,
-  link,
-  lstat,
-  mkdir,
-  open,
-  readdir,
-  realpath,
-  rename,
-  rm,
-  unlink,
-  utimes,
-  writeFile,
-} from 'node:fs/promises';
+  closeSync,
+  constants as fsConstants,
+  fstatSync,
+  linkSync,
+  lstatSync,
+  mkdirSync,
+  opendirSync,
+  openSync,
+  read,
+  realpathSync,
+  renameSync,
+  unlinkSync,
+} from 'node:fs';
+import { lstat, mkdir, readdir, realpath, rm, unlink, utimes, writeFile } from 'node:fs/promises';
 import { dirname, join, sep } from 'node:path';
 import { Readable } from 'node:stream';
+import { promisify } from 'node:util';
 import { codeOf } from '../../shared/errors.ts';
 import { yieldAtTimes } from '../concurrency.ts';
 import { syncFolder } from '../sync-folder.ts';
@@ -53,7 +57,7 @@ export const openDirectoryStore = async (folder: string): Promise<Store> => {
     get: (key, options) => get({ root, url }, checkKey(key), options?.range, options?.signal),
     list: (prefix) => listDirectory(root, prefix),
     remove: async (key) => {
-      const path = await locate({ root, url }, checkKey(key)).catch(ignoreMissing);
+      const path = unlessMissing(() => locate({ root, url }, checkKey(key)));
       if (path) await unlink(path).catch(ignoreMissing);
     },
   };
@@ -74,9 +78,9 @@ type Root = { readonly root: string; readonly url: string };
  * Returns the path of a key whose folders exist. Rejects a symbolic link that leads out of the root, so that
  * a link inside the store cannot be used to read or write outside it.
  */
-const locate = async (at: Root, key: string): Promise<string> => {
+const locate = (at: Root, key: string): string => {
   const path = join(at.root, ...key.split('/'));
-  checkInside(at, key, await realpath(dirname(path)));
+  checkInside(at, key, realpathSync.native(dirname(path)));
   return path;
 };
 
@@ -96,28 +100,30 @@ const put = async (
   try {
     await writeFile(temporary, body, { flag: 'wx', mode: 0o640, flush: true });
     if (lastModified) await utimes(temporary, lastModified, lastModified);
-    const { size } = await lstat(temporary);
+    const { size } = lstatSync(temporary);
     await makeFolders(at, key);
-    const path = await locate(at, key);
+    const path = locate(at, key);
     // link() refuses an existing name atomically, rename() replaces it atomically.
-    if (ifNoneMatch) await linkFree(at, key, temporary, path);
-    else await rename(temporary, path);
+    if (ifNoneMatch) linkFree(at, key, temporary, path);
+    else renameSync(temporary, path);
     await syncFolder(dirname(path));
     return { size };
   } catch (error) {
     throw explain(at, key, error);
   } finally {
-    await unlink(temporary).catch(ignoreMissing);
+    unlessMissing(() => unlinkSync(temporary));
   }
 };
 
-const linkFree = async (at: Root, key: string, temporary: string, path: string): Promise<void> => {
+const linkFree = (at: Root, key: string, temporary: string, path: string): void => {
   try {
-    await link(temporary, path);
+    linkSync(temporary, path);
   } catch (error) {
     throw codeOf(error) === 'EEXIST' ? new ObjectExistsError(key, at.url) : error;
   }
 };
+
+const realPathOf = (path: string): string | undefined => unlessMissing(() => realpathSync.native(path));
 
 /**
  * Creates a key's folders and fsyncs their parents, so that a stored file survives a crash. The deepest
@@ -126,14 +132,14 @@ const linkFree = async (at: Root, key: string, temporary: string, path: string):
 const makeFolders = async (at: Root, key: string): Promise<void> => {
   const folder = dirname(join(at.root, ...key.split('/')));
   let there = folder;
-  let real = await realpath(there).catch(ignoreMissing);
+  let real = realPathOf(there);
   while (real === undefined) {
     there = dirname(there);
-    real = await realpath(there).catch(ignoreMissing);
+    real = realPathOf(there);
   }
   checkInside(at, key, real);
   if (there === folder) return;
-  await mkdir(folder, { recursive: true });
+  mkdirSync(folder, { recursive: true });
   for (let made = folder; made !== there; made = dirname(made)) await syncFolder(dirname(made));
 };
 
@@ -147,8 +153,8 @@ const get = async (
   let path: string;
   let size: number;
   try {
-    path = await locate(at, key);
-    const found = await lstat(path);
+    path = locate(at, key);
+    const found = lstatSync(path);
     if (!found.isFile()) throw new ObjectNotFoundError(key, at.url);
     size = found.size;
   } catch (error) {
@@ -157,14 +163,14 @@ const get = async (
 
   // A body may never be read, so its file is opened only on demand. By then the object may have been replaced.
   let slice = sliceRange(key, size, range);
-  const openSlice = async (): Promise<OpenSlice> => {
-    let file: FileHandle | undefined;
+  const openSlice = (): OpenSlice => {
+    let file: number | undefined;
     try {
-      file = await open(path, fsConstants.O_RDONLY | fsConstants.O_NOFOLLOW);
-      slice = sliceRange(key, (await file.stat()).size, range);
+      file = openSync(path, fsConstants.O_RDONLY | fsConstants.O_NOFOLLOW);
+      slice = sliceRange(key, fstatSync(file).size, range);
       return { file, ...slice, label: `${JSON.stringify(key)} in ${at.url}` };
     } catch (error) {
-      await file?.close();
+      if (file !== undefined) closeSync(file);
       throw explain(at, key, error);
     }
   };
@@ -193,21 +199,24 @@ const get = async (
 const readAtOnce = 1 << 18;
 
 type OpenSlice = {
-  readonly file: FileHandle;
+  readonly file: number;
   readonly start: number;
   readonly end: number;
   readonly label: string;
 };
 
-async function* readBlocks(openSlice: () => Promise<OpenSlice>, maxBytes: number): AsyncGenerator<Buffer> {
-  const { start, end, label, ...opened } = await openSlice();
-  await using file = opened.file;
+const readInto = promisify(read);
+
+async function* readBlocks(openSlice: () => OpenSlice, maxBytes: number): AsyncGenerator<Buffer> {
+  const { file, start, end, label } = openSlice();
+  using opened = new DisposableStack();
+  opened.adopt(file, closeSync);
 
   for (let position = start; position < end; position += maxBytes) {
     const block = Buffer.allocUnsafe(Math.min(maxBytes, end - position));
     let filled = 0;
     while (filled < block.length) {
-      const { bytesRead } = await file.read(block, filled, block.length - filled, position + filled);
+      const { bytesRead } = await readInto(file, block, filled, block.length - filled, position + filled);
       if (bytesRead === 0) throw new Error(`${label} was replaced while it was read; read it again`);
       filled += bytesRead;
     }
@@ -230,7 +239,6 @@ const unlessMissing = <Result>(read: () => Result): Result | undefined => {
   }
 };
 
-/** The calls are synchronous, because a table has a folder for each day, and the thread pool costs ten times as much. */
 async function* walk(folder: string, folderKey: string, prefix: string): AsyncIterable<StoredObject> {
   using entries = unlessMissing(() => opendirSync(folder));
   if (!entries) return;
