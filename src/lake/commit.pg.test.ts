@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type LakeFixture, openLakeFixture } from '../../test/services/builders/lake-fixture.ts';
 import { acquireLease, FenceLostError, releaseLease } from '../platform/ledger/leases.ts';
-import { type Change, type CommitDeps, commit, createTable, writeDataFiles } from './lake.ts';
+import { type Change, type CommitDeps, commit, createTable, loadTable, writeDataFiles } from './lake.ts';
 
 let fixture: LakeFixture;
 let deps: CommitDeps;
@@ -23,6 +23,19 @@ it('commits several tables together, reports their snapshots, and ignores a repe
   expect(Object.keys(first.snapshots)).toEqual(['once.a', 'once.b']);
   expect(await commit(deps, { fence: 'none', id: 'c1' }, changes)).toEqual(first);
   expect(await fixture.rows('once.b')).toEqual([{ id: 1 }]);
+});
+
+it('writes one metadata file for rows and their properties, and sets properties without new rows too', async () => {
+  const change = await oneRow('described.a');
+  const commitWith = async (each: Change, stage: string) => {
+    await commit(deps, { fence: 'none', id: 'c1' }, [{ ...each, properties: { stage } }]);
+    const { metadata } = await loadTable(fixture.lake, 'described.a');
+    return [metadata.properties['stage'], metadata['metadata-log'].length, metadata.snapshots.length];
+  };
+
+  expect(await commitWith(change, 'first')).toEqual(['first', 1, 1]);
+  expect(await commitWith(change, 'repeated')).toEqual(['repeated', 2, 1]);
+  expect(await commitWith({ table: 'described.a', append: [] }, 'empty')).toEqual(['empty', 3, 1]);
 });
 
 it('commits nothing if the lease has passed to another holder', async () => {

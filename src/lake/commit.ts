@@ -135,7 +135,6 @@ export async function commit<T>(
       if (update) await applyMasks(lake, name, update, tx);
 
       const applied = await apply(lake, change, buildOptions(request, change, catalogTx));
-      if (change.properties) await setProperties(lake, name, change.properties, catalogTx ? { tx } : {});
       if (!applied) continue;
 
       snapshots[name] = applied.snapshotId;
@@ -164,7 +163,6 @@ export const commitToDraft = async (
     if (update) await applyMasks(lake, getTableName(change), update);
 
     await apply(lake, change, {});
-    if (change.properties) await setProperties(lake, getTableName(change), change.properties);
   }
 };
 
@@ -247,9 +245,22 @@ const buildOptions = ({ id, runId }: CommitRequest, change: Change, tx: Tx | und
   };
 };
 
-type Applied = Pick<Committed, 'snapshotId'> & { readonly deletedRows?: number };
+type Applied = Pick<Committed, 'snapshotId'> &
+  Partial<Pick<Committed, 'already'>> & { readonly deletedRows?: number };
 
+/** A change's properties go into the metadata file of its snapshot. If it adds none, they need a file of their own. */
 const apply = async (lake: Lake, change: Change, options: CommitOptions): Promise<Applied | null> => {
+  const { properties } = change;
+  const applied = await applyRows(lake, change, { ...options, properties });
+
+  const hasNewSnapshot = applied?.already === false;
+  if (properties && !hasNewSnapshot) {
+    await setProperties(lake, getTableName(change), properties, options);
+  }
+  return applied;
+};
+
+const applyRows = async (lake: Lake, change: Change, options: CommitOptions): Promise<Applied | null> => {
   const name = getTableName(change);
 
   if (change.schema?.length) {
@@ -286,7 +297,7 @@ const apply = async (lake: Lake, change: Change, options: CommitOptions): Promis
 
   if ('deleteWhere' in change) {
     const { committed, rows } = await deleteRows(change.using, name, change.deleteWhere, options);
-    return committed && { snapshotId: committed.snapshotId, deletedRows: rows };
+    return committed && { ...committed, deletedRows: rows };
   }
 
   if ('revert' in change) {

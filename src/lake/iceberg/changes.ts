@@ -52,7 +52,7 @@ export const commitChange = async (
     if (committedAs(metadata, commitId)) return null;
     const remove = await change.remove(metadata);
     const { operation } = change;
-    const next = await withSnapshot(lake, metadata, {
+    const built = await withSnapshot(lake, metadata, {
       operation,
       staged,
       remove,
@@ -60,6 +60,7 @@ export const commitChange = async (
       summary: options.summary ?? {},
       ...(options.forgetBounds ? { forgetBounds: true } : {}),
     });
+    const next = { ...built, properties: { ...built.properties, ...options.properties } };
     return change.restoresFiles ? withGcGuard(next) : next;
   });
   const after = toTable(parsed, done);

@@ -121,6 +121,8 @@ export type CommitOptions = {
   readonly forgetBounds?: boolean;
   /** Further keys of the snapshot summary, for example `lastro.run`. */
   readonly summary?: Readonly<Record<string, string>>;
+  /** Table properties to set in the metadata file of the new snapshot. Without a new snapshot, they are not set. */
+  readonly properties?: Readonly<Record<string, string>> | undefined;
 };
 
 export type Committed = {
