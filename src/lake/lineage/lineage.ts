@@ -76,9 +76,11 @@ export const lineageProperty = 'lastro.lineage';
 export const savedResultOwner = 'sql --into';
 export const savedAtProperty = 'lastro.saved-at';
 
+const lineagesSchema = z.array(lineageSchema);
+
 /**
  * Parses the lineages in a table's properties.
  * @throws Error if the property is malformed, which blocks all reads of the table
  */
 export const recordedLineages = (properties: TableProperties): Lineage[] =>
-  z.array(lineageSchema).parse(JSON.parse(properties[lineageProperty] ?? '[]'));
+  lineagesSchema.parse(JSON.parse(properties[lineageProperty] ?? '[]'));

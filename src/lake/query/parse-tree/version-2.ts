@@ -9,22 +9,31 @@ type Rule = (node: Node) => Node | undefined;
 
 const constant: Rule = (node) => ('literal' in node ? typedConstant(node) : undefined);
 
-const cast: Rule = ({ type_expr: type, ...node }) =>
-  isNode(type) ? { ...node, cast_type: castType(type) } : undefined;
+/** Every rule sees every node, so it copies one only once it applies. */
+const without = (node: Node, field: string): Node => {
+  const { [field]: _, ...rest } = node;
+  return rest;
+};
+
+const cast: Rule = (node) =>
+  isNode(node.type_expr) ? { ...without(node, 'type_expr'), cast_type: castType(node.type_expr) } : undefined;
 
 /** The other fields hold up to three parts of a name. A longer name keeps this field, and is refused later. */
-const qualifiedName: Rule = ({ qualified_name: name, ...node }) =>
-  isNode(name) && Array.isArray(name.path) && name.path.length <= 3 ? node : undefined;
+const qualifiedName: Rule = (node) => {
+  const { qualified_name: name } = node;
+  const isShort = isNode(name) && Array.isArray(name.path) && name.path.length <= 3;
+  return isShort ? without(node, 'qualified_name') : undefined;
+};
 
-const callArguments: Rule = ({ arguments: given, ...node }) => {
-  if (!Array.isArray(given)) {
+const callArguments: Rule = (node) => {
+  if (!Array.isArray(node.arguments)) {
     return undefined;
   }
 
-  const children = nodes(given).map(({ name, expression }) =>
+  const children = nodes(node.arguments).map(({ name, expression }) =>
     isNode(expression) && text(name) !== '' ? { ...expression, alias: name } : expression,
   );
-  return { ...node, children };
+  return { ...without(node, 'arguments'), children };
 };
 
 const windowOffsets: Rule = (node) => {
@@ -70,8 +79,10 @@ const jsonPath: Rule = (node) => {
   return { ...call, alias: node.alias, children: [{ ...node, alias: '', expr: first }, second] };
 };
 
-const commonTable: Rule = ({ query_node: query, ...node }) =>
-  isNode(query) ? { ...node, query: { node: query, named_param_map: [] } } : undefined;
+const commonTable: Rule = (node) =>
+  isNode(node.query_node)
+    ? { ...without(node, 'query_node'), query: { node: node.query_node, named_param_map: [] } }
+    : undefined;
 
 /** DuckDB 2.0 lists all operands of a UNION in one node. Halving the list keeps the tree shallow. */
 const inHalves = (operation: Node, operands: readonly Node[]): Node => {
@@ -83,9 +94,9 @@ const inHalves = (operation: Node, operands: readonly Node[]): Node => {
   return { ...operation, left, right };
 };
 
-const setOperation: Rule = ({ children, ...node }) =>
-  node.type === 'SET_OPERATION_NODE' && nodes(children).length > 1
-    ? inHalves(node, nodes(children))
+const setOperation: Rule = (node) =>
+  node.type === 'SET_OPERATION_NODE' && nodes(node.children).length > 1
+    ? inHalves(without(node, 'children'), nodes(node.children))
     : undefined;
 
 const percentLimit: Rule = (node) =>
