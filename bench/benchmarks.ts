@@ -28,7 +28,7 @@ export const benchmarks: Record<string, string | null> = {
   'models/calibration.ts': '--samples 2',
   'models/features.ts': '--customers 5000',
   'models/models.ts': '--rows 20000',
-  'models/monitoring.ts': '--steady 2 --doubled 1 --loans 100',
+  'models/monitoring.ts': '--steady 2 --doubled 1 --failed 1 --loans 100',
   'models/scorecards.ts': '',
   'night/night.ts': '--days 2,40 --rows 500 --nights 1 --warm-up 2 --dbt 40',
   'orders/fairness.ts': '--seconds 2',

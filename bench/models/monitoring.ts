@@ -141,6 +141,6 @@ for (const loans of options.loans.split(',').map(Number)) {
   const retrained = failed.filter((months) => months !== undefined).sort((one, next) => one - next);
   console.log(`  of ${failed.length} lenders whose model fails while a new state arrives:`);
   console.log(
-    `    a worker retrains ${retrained.length} within 24 months, the median after ${retrained[Math.floor(failed.length / 2)]}`,
+    `    a worker retrains ${retrained.length} within 24 months, the median after ${retrained[Math.floor(failed.length / 2)] ?? 'over 24'}`,
   );
 }

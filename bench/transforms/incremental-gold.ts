@@ -20,8 +20,9 @@ const [yesterday = '', today = ''] = [1, 0].map((days) =>
   new Date(Date.now() - days * 86_400_000).toISOString().slice(0, 10),
 );
 
+// The sales begin at midnight in São Paulo, where the gold table cuts its days.
 const definition = `
-const sale = (id, valor) => ({ id, valor, em: new Date(Date.UTC(2026, 0, 1) + Math.floor(id / ${rows} * 8.64e9)) });
+const sale = (id, valor) => ({ id, valor, em: new Date(Date.UTC(2026, 0, 1, 3) + Math.floor(id / ${rows} * 8.64e9)) });
 const page = (records, next) => ({ body: Buffer.from(JSON.stringify(records)), address: 'generated', next });
 
 const read = async ({ next, env }) => {
@@ -63,7 +64,7 @@ const goldSeconds = async (days: number, changedValue?: number): Promise<number>
   await measure(process.execPath, backfill, { env: { ...env, NEW_VALUE: changedValue?.toString() } });
 
   const latest = await pool.query<{ counts: { records: number; seconds: number } }>(
-    "SELECT counts FROM runs WHERE kind = 'gold' ORDER BY seq DESC LIMIT 1",
+    "SELECT counts FROM runs WHERE kind = 'transform' ORDER BY seq DESC LIMIT 1",
   );
   const counts = latest.rows[0]?.counts;
   if (counts?.records !== days) throw new Error(`expected ${days} computed days, found ${counts?.records}`);
