@@ -44,7 +44,10 @@ export const openDoomedDesk = async (): Promise<DoomedDesk> => {
   };
   let server = await start();
   opened.defer(() => server.stop());
+  // The backup service copies the desk's object store too, and fails its base backups if it has another.
+  const objectStore = { OBJECT_STORE: pathToFileURL(join(root, 'objects')).href };
   const backup = await startService('backup', {
+    ...objectStore,
     LASTRO_HOME: home,
     BACKUP_STORE: pathToFileURL(join(root, 'backups')).href,
   });
@@ -56,7 +59,10 @@ export const openDoomedDesk = async (): Promise<DoomedDesk> => {
   const supervisor = superviseWal({ url: proxy.url, timeoutSeconds: 60, isService: true, notice: () => {} });
   opened.defer(supervisor.close);
   const pool = openPool({ url: proxy.url });
-  const desk = await openDesk({ database: { pool, url: proxy.url, drop: () => pool.end() } });
+  const desk = await openDesk({
+    env: objectStore,
+    database: { pool, url: proxy.url, drop: () => pool.end() },
+  });
   opened.defer(desk.close);
   const kept = opened.move();
   return {

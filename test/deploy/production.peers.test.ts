@@ -118,7 +118,7 @@ describe.skipIf(missing)(`a new installation (${missing ?? 'from the image'})`, 
     ];
 
     expect((await readdir(app)).sort().join(' ')).toBe(
-      'bin dist extensions monitoring node_modules package.json rds.pem src',
+      'bin dist extensions monitoring node_modules package.json rds.pem',
     );
     expect(unwanted.filter((name) => existsSync(join(app, 'node_modules', name)))).toEqual([]);
     expect(await readdir(join(app, 'monitoring'))).toContain('prometheus.yml');

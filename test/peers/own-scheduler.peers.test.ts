@@ -176,6 +176,8 @@ it('ten days of passes, with a missed day, a kill and two at once, give the tabl
     'consolidate',
     'table_retention',
     'pipeline',
+    // One run for each derived table: gold.pago and gold.volume.
+    'transform',
     'transform',
     'maintenance',
     'maintenance',
@@ -208,19 +210,20 @@ it('ten days of passes, with a missed day, a kill and two at once, give the tabl
   // The permanent worker starts on the first day, and catches up on the tenth.
   const permanent = await install(opened, folder, 'permanent', settings);
   await permanent.run(['consolidate', 's3://lake/empty', '--table', 'raw.events']);
-  const workUntil = async (...kinds: string[]): Promise<void> => {
-    const doneToday = `SELECT kind FROM runs WHERE state = 'done' AND started_at > current_date`;
+  const workUntil = async (...awaited: string[]): Promise<void> => {
+    const doneToday = `SELECT CASE kind WHEN 'transform' THEN subject ELSE kind END FROM runs
+      WHERE state = 'done' AND started_at > current_date`;
     const worker = await permanent.start(['worker', '--role', 'data']);
     await vi.waitFor(
-      async () => expect(await permanent.server.query(doneToday)).toEqual(expect.arrayContaining(kinds)),
+      async () => expect(await permanent.server.query(doneToday)).toEqual(expect.arrayContaining(awaited)),
       patience,
     );
     worker.kill();
     await worker.ended;
   };
-  await workUntil('transform');
+  await workUntil('gold.pago', 'gold.volume');
   await permanent.beginDay(10);
-  await workUntil('table_retention', 'transform');
+  await workUntil('table_retention', 'gold.pago', 'gold.volume');
 
   expect(await permanent.run(query)).toBe(tables);
 });

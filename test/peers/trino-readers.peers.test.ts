@@ -229,7 +229,7 @@ it('Trino, configured as in the manual, keeps reading the REST catalog after its
   const manual = await readFile(join(import.meta.dirname, '../../docs/data/engines.md'), 'utf8');
   const properties = (/^iceberg\.catalog\.type=rest\n[^`]+/m.exec(manual)?.[0] ?? '')
     .replace(/https:\/\/[\w.]+/g, url)
-    .replace('CLIENT_ID:CLIENT_SECRET', 'staff-CRD01:sandbox-staff-CRD01')
+    .replace('CLIENT_ID:CLIENT_SECRET', `staff-CRD01:${desk.sandbox.secret}`)
     .concat('fs.native-local.enabled=true\nlocal.location=/')
     .split('\n')
     .map((line) => line.replace(/^(.*?)=(.*)$/, `"$1" = '$2'`));

@@ -79,9 +79,11 @@ const randomHistory = ({ files, domains, nights }: Size) =>
 /** The reference: the sources' rows as plain lists. */
 type Truth = { vendas: Sale[]; estornos: Sale[]; lojas: object[]; events: object[] };
 
+/** A model that names no time zone is built in the installation's. */
 const fullBuilds = async (
   truth: Truth,
   models: readonly (Model & { name: string })[],
+  installationZone: string | undefined,
 ): Promise<object[][]> => {
   await using session = await openDuckDb({ threads: 1 });
   const { connection } = session;
@@ -92,7 +94,7 @@ const fullBuilds = async (
   );
 
   return await Array.fromAsync(models, async ({ name, sql, zone }) => {
-    await inTimeZone(connection, zone, () =>
+    await inTimeZone(connection, zone ?? installationZone, () =>
       connection.run(`CREATE TABLE ${name} AS ${sql.replace(/\$(?=\w)/g, '')}`),
     );
     return allRows(connection, `SELECT p, k, x FROM ${name} ORDER BY ALL`);
@@ -265,7 +267,7 @@ const followHistory = async (fixture: PipelineFixture, space: string, history: H
     }
 
     const outcomes = await refresh();
-    const expected = await fullBuilds(truth, models);
+    const expected = await fullBuilds(truth, models, fixture.lake.zone?.name);
     for (const [at, { name, sql, isLocal }] of models.entries()) {
       expect(await fixture.rows(`${space}.${name}`, 'p, k, x'), sql).toEqual(expected[at]);
 
