@@ -9,22 +9,21 @@ import { columnIn } from '../recipe/recipe.ts';
 import type { Work } from '../work.ts';
 import { numbered } from '../writing/batches.ts';
 import type { Part } from '../writing/relations.ts';
+import { countTargetRows } from '../writing/target.ts';
 import type { Delivered } from './deliveries.ts';
 
 const hasRow = async ({ session }: Work, rows: string): Promise<boolean> =>
   (await allRows(session.connection, `SELECT 1 FROM ${rows} LIMIT 1`)).length > 0;
 
-/** Counts the table's rows. Returns undefined if one of them has no value in the column. */
-const countStored = async ({ deps, request, target, session }: Work, column: string) => {
-  if (target.columns.length === 0) return 0;
-  if (!target.columns.some(({ name }) => name === column)) return undefined;
+/** Whether one of the table's rows has no value in the column. It reads no file whose statistics rule that out. */
+const hasStoredNulls = async ({ deps, request, target, session }: Work, column: string): Promise<boolean> => {
+  if (target.columns.length === 0) return false;
+  if (!target.columns.some(({ name }) => name === column)) return true;
 
-  const plan = await planFiles(deps.lake, await loadTable(deps.lake, request.table));
-  const [rows = 0, nulls] = await countRows({ ...deps, session }, plan, [
-    'true',
-    `${quoteName(column)} IS NULL`,
-  ]);
-  return nulls ? undefined : rows;
+  const table = await loadTable(deps.lake, request.table);
+  const plan = await planFiles(deps.lake, table, { filter: [{ column, op: 'is null' }] });
+  const [nulls = 0] = await countRows({ ...deps, session }, plan, [`${quoteName(column)} IS NULL`]);
+  return nulls > 0;
 };
 
 /** Whether an upserted file has a key that neither the table nor one of the `others` has. */
@@ -47,26 +46,24 @@ const addsKeys = async (work: Work, key: readonly string[], part: Part, others: 
   return await hasRow(work, `(${asText(keys)} EXCEPT ${asText(stored.matched)})`);
 };
 
-const isLost = async (
+/** Whether the table's rows and the earlier files' all have the column, and are enough to expect it in this file. */
+const isExpected = async (
   work: Work,
-  { schema }: Reading,
   column: string,
   { part, file }: Delivered,
   earlier: readonly Delivered[],
 ): Promise<boolean> => {
-  const stored = await countStored(work, column);
-  if (stored === undefined) return false;
+  if (await hasStoredNulls(work, column)) return false;
 
+  const stored = work.target.columns.length === 0 ? 0 : await countTargetRows(work);
   const filled = stored + sumOf(earlier, (each) => each.file.rows);
   const isSparse = 'format' in part.input.file && part.input.file.format.isSparse;
   if (isSparse ? !isFieldLost(filled, file.rows) : filled === 0) return false;
 
-  const others = earlier.map((each) => each.part);
-  for (const { rows } of numbered(others)) {
+  for (const { rows } of numbered(earlier.map(({ part }) => part))) {
     if (await hasRow(work, `(FROM ${rows} WHERE ${quoteName(column)} IS NULL)`)) return false;
   }
-
-  return schema.key.length === 0 || addsKeys(work, schema.key, part, others);
+  return true;
 };
 
 /** @throws ExpectedError */
@@ -80,14 +77,22 @@ export const checkLostColumns = async (
   const withRows = delivered.filter(({ file }) => file.rows > 0);
   const inFiles = reading.schema.columns.filter(({ name }) => !columnIn(reading.recipe, name)?.from);
 
+  const { key } = reading.schema;
+  // An upserted file without new keys may lack any column, since each of its rows keeps its value.
+  const onlyUpdates = new Set<Delivered>();
+
   for (const { name } of inFiles) {
     const at = withRows.findIndex(({ part }) => !part.names.includes(name));
-    const lacking = withRows[at];
-    if (lacking && (await isLost(work, reading, name, lacking, withRows.slice(0, at)))) {
+    const [lacking, earlier] = [withRows[at], withRows.slice(0, at)];
+    if (!lacking || onlyUpdates.has(lacking) || !(await isExpected(work, name, lacking, earlier))) continue;
+
+    const others = earlier.map(({ part }) => part);
+    if (key.length === 0 || (await addsKeys(work, key, lacking.part, others))) {
       throw new ExpectedError(
         `${lacking.file.name} lacks the column ${name}, which every earlier row has, so nothing was loaded. Get the file again or, to load its rows without ${name}, pass --evolve`,
         1,
       );
     }
+    onlyUpdates.add(lacking);
   }
 };
