@@ -13,11 +13,18 @@ export type CheckedKeys = {
 };
 
 /**
- * Keys are compared in several passes, so that the hash table stays small. With more keys than `maxPasses`
+ * Keys are compared in several passes, so that a sort or hash table stays small. With more keys than `maxPasses`
  * covers, DuckDB spills to disk.
  */
-const keysPerPass = 500_000;
+const hashesPerSort = 3_000_000;
+const keysPerGrouping = 500_000;
 const maxPasses = 32;
+
+/** Returns a condition on the column `hash` for each pass over `count` values. */
+const passesOver = (count: number, perPass: number): string[] => {
+  const length = Math.min(maxPasses, Math.ceil(count / perPass));
+  return Array.from({ length }, (_, pass) => `hash % ${length} = ${pass}`);
+};
 
 /**
  * Finds the rows that a load with a key excludes: those whose `problem` column is set, and those whose key a
@@ -43,15 +50,26 @@ export const checkKeys = async (
     `CREATE TABLE ${setAside} AS SELECT line, NULL::BIGINT AS last_line FROM ${file} WHERE NOT fits`,
   );
   const names = key.map((_, at) => `k${at}`).join(', ');
-  const passes = Math.min(maxPasses, Math.ceil(rows / keysPerPass));
-  for (let pass = 0; pass < passes; pass++) {
-    const share = `(FROM ${file} WHERE fits AND hash(${names}) % ${passes} = ${pass})`;
+  const hashed = `(SELECT *, hash(${names}) AS hash FROM ${file} WHERE fits)`;
+
+  // Sorting hashes costs a fraction of grouping keys, and leaves few or none to group.
+  await connection.run('CREATE OR REPLACE TABLE repeated_hashes (hash UBIGINT)');
+  let suspects = 0;
+  for (const isInPass of passesOver(rows, hashesPerSort)) {
+    suspects += await change(
+      `INSERT INTO repeated_hashes SELECT hash FROM ${hashed} WHERE ${isInPass} QUALIFY hash = lag(hash) OVER (ORDER BY hash)`,
+    );
+  }
+
+  for (const isInPass of passesOver(suspects, keysPerGrouping)) {
+    const share = `(FROM ${hashed} WHERE hash IN (FROM repeated_hashes WHERE ${isInPass}))`;
     const repeated = `(SELECT ${names}, max(line) AS last_line FROM ${share} GROUP BY ALL HAVING count(*) > 1)`;
     if ((await change(`CREATE OR REPLACE TABLE repeated_keys AS FROM ${repeated}`)) > 0)
       count += await change(
         `INSERT INTO ${setAside} SELECT line, last_line FROM ${share} JOIN repeated_keys USING (${names}) WHERE line < last_line`,
       );
   }
+
   const named = key.map(({ name }, at) => `k${at} AS ${quoteName(name)}`).join(', ');
   return {
     keys: `(SELECT ${named} FROM ${file}${count > 0 ? ` r ANTI JOIN ${setAside} USING (line)` : ''})`,
