@@ -53,6 +53,7 @@ const daysOfMonths = [
   ['31', '(?:0[13578]|1[02])'],
 ] as const;
 const year = String.raw`(?:19|[2-9]\d)\d\d`;
+const leapYear = String.raw`(?:(?:19|[2-9]\d)(?:0[48]|[2468][048]|[13579][26])|2000)`;
 const minute = String.raw`(?:[01]\d|2[0-3]):[0-5]\d`;
 
 const datePattern = ({ type, dateOrder, timeZone }: Column): string => {
@@ -65,10 +66,13 @@ const datePattern = ({ type, dateOrder, timeZone }: Column): string => {
   const zone = type === 'timestamptz' ? plainOffset + optional : '';
   const isoTime =
     type === 'date' ? '' : String.raw`(?:[T ]${minute}:[0-5]\d(?:\.\d{1,6})?${zone})${optional}`;
-  const iso = `${year}-${days((day, month) => `${month}-${day}`)}${isoTime}`;
+  const iso = `(?:${year}-${days((day, month) => `${month}-${day}`)}|${leapYear}-02-29)${isoTime}`;
   if (!dateOrder || needsOffset) return iso;
-  const local = days((day, month) => (dateOrder === 'dmy' ? `${day}/${month}` : `${month}/${day}`));
-  return `(?:${local}/${year}${type === 'date' ? '' : String.raw`(?: ${minute}(?::[0-5]\d)?)?`}|${iso})`;
+
+  const ordered = (day: string, month: string): string =>
+    dateOrder === 'dmy' ? `${day}/${month}` : `${month}/${day}`;
+  const local = `(?:${days(ordered)}/${year}|${ordered('29', '02')}/${leapYear})`;
+  return `(?:${local}${type === 'date' ? '' : String.raw`(?: ${minute}(?::[0-5]\d)?)?`}|${iso})`;
 };
 
 const trueWords = ['true', 'TRUE', 'True', 'VERDADEIRO'];

@@ -124,6 +124,7 @@ const odd = [
     '01/02/1500',
     '2026-04-31',
   ],
+  ...['2000-02-29', '2028-02-29', '1900-02-29', '2100-02-29', '29/02/2100', '02/29/2024', '29/02/2016 10:00'],
   ...[
     'epoch',
     '2026-03-05',
@@ -343,3 +344,21 @@ it.each([
   };
   expect((await scan(0)) === (await scan(Infinity))).toBe(true);
 });
+
+it.each([
+  ['utf8', 'Jo\xe3o', 'mixes UTF-8 with another encoding'],
+  ['latin1', 'Jo\xc3\xa3o', 'mixes UTF-8 with another encoding'],
+  ['latin1', 'Gon\x87alves', 'not those of Windows-1252'],
+  ['latin1', 'a\x81', 'not valid windows-1252'],
+] as const)(
+  'a scan on several threads names the line of bad bytes in %s: %j',
+  async (encoding, bad, text) => {
+    const lines = Buffer.from(`7;João ${'p'.repeat(1_000)}\n`.repeat(2_000), encoding);
+    const parts = [Buffer.from('id;nome\n'), lines, Buffer.from(`7;${bad}\n`, 'latin1'), lines];
+    const file = await fileOf(Buffer.concat(parts));
+
+    await expect(inspect(file, { bulkBytes: 0, threadBytes: 0 })).rejects.toThrow(
+      new RegExp(`\\b2002\\b.*${text}`),
+    );
+  },
+);

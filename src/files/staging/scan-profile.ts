@@ -145,6 +145,12 @@ export const scanProfile = async (
   for await (const batch of scan.batches(() => pattern)) {
     profiler.add(batch);
     if (first && first.push(batch) < firstBatches) continue;
+    if (!first && batch.every(isPlainLines)) {
+      // Such lines change no type. Whatever their samples add is judged with the next other record, or at the end.
+      await staging?.stage.write(batch);
+      continue;
+    }
+
     let columns = profiler.decide();
     if (first && columns && options.stage)
       staging = { stage: cleanup.use(await openStage(table, columns, options.stage)), columns };
@@ -165,6 +171,7 @@ export const scanProfile = async (
   const columns = profiler.decide();
   if (!columns || !profiler.isSettled(columns)) return undefined;
 
-  const staged = await staging?.stage.finish();
+  const staged =
+    staging && isSameReading(staging.columns, columns) ? await staging.stage.finish() : undefined;
   return { columns, staged: staged && { ...staged, assumptions: table.assumptions() } };
 };

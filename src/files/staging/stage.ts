@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { open, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { literalPath, quoteText } from '../../platform/duckdb/session.ts';
-import { ByteBuffer } from '../../platform/io/byte-buffer.ts';
+import { ByteBuffer, viewBytes } from '../../platform/io/byte-buffer.ts';
 import type { Assumptions, Table } from '../reading/table.ts';
 import { rowReader } from '../reading/typed-table.ts';
 import type { Column } from '../tables/columns.ts';
@@ -46,7 +46,10 @@ type Syntax = {
 };
 
 /** The bytes that gather before each write, since a write costs more than converting a small file. */
-const flushLength = 64 * 1024;
+const flushLength = 1024 * 1024;
+
+/** The room for a line number and its separator. */
+const maxNumberBytes = 12;
 
 const ownSyntax: Syntax = { separator: ',', lineEnding: '\n' };
 
@@ -74,8 +77,28 @@ const openStagingFile = async (
     output.length +=
       typeof content === 'string' ? buffer.write(content, length) : content.copy(buffer, length);
   };
+
+  /** Puts each line's number before it, as one more cell. */
+  const addNumbered = ({ line, count, content }: PlainLines): void => {
+    const bytes = viewBytes(typeof content === 'string' ? Buffer.from(content) : content);
+    // A string with one character for each byte is searched several times faster than the bytes.
+    const searched = bytes.buffer.toString('latin1');
+    const separatorByte = separator.charCodeAt(0);
+    longest = Math.max(longest, searched.length + maxNumberBytes);
+
+    output.reserve(searched.length + count * maxNumberBytes);
+    for (let at = 0, from = 0; at < count; at++) {
+      const to = searched.indexOf('\n', from) + 1;
+      output.putInteger(line + at);
+      output.putByte(separatorByte);
+      output.putBytes(bytes, from, to);
+      from = to;
+    }
+  };
+
   return {
     addLines: add,
+    addNumbered,
     addRow: (values: readonly (string | null)[]): void => add(values.map(field).join(separator) + lineEnding),
     flush: async (minLength = 1): Promise<void> => {
       if (output.length < minLength) return;
@@ -106,17 +129,6 @@ const rejectColumns = [
   ['message', 'VARCHAR'],
   ['cells', 'VARCHAR'],
 ] as const;
-
-const numbered = ({ line, count, content }: PlainLines, separator: string): string => {
-  const text = content.toString();
-  let result = '';
-  for (let at = 0, from = 0; at < count; at++) {
-    const to = text.indexOf('\n', from) + 1;
-    result += line + at + separator + text.slice(from, to);
-    from = to;
-  }
-  return result;
-};
 
 /**
  * Opens a writer that puts a table's rows in a staging file for DuckDB, with these columns. Lines accepted by
@@ -164,9 +176,11 @@ export const openStage = async (
   const files = opened.move();
   return {
     write: async (batch) => {
-      for (const item of batch)
-        if (isPlainLines(item)) good.addLines(withLines ? numbered(item, syntax.separator) : item.content);
-        else addRow(item);
+      for (const item of batch) {
+        if (!isPlainLines(item)) addRow(item);
+        else if (withLines) good.addNumbered(item);
+        else good.addLines(item.content);
+      }
       await good.flush(flushLength);
       await bad.flush(flushLength);
     },

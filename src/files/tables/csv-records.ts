@@ -200,6 +200,7 @@ export const openCsvSplitter = (name: string, dialect: CsvDialect) => {
   const { separator, quote = '"' } = dialect;
   let rest = '';
   let line = 1;
+  let paddedRun: ReturnType<typeof paddedRuns> | undefined;
   const resolveQuotes = openQuoteJudge(dialect);
 
   /**
@@ -253,11 +254,11 @@ export const openCsvSplitter = (name: string, dialect: CsvDialect) => {
 
   const scan = (chunk: string, isLast: boolean, plain?: PlainPattern): (Row | PlainLines)[] => {
     const items: (Row | PlainLines)[] = [];
-    const paddedRun = paddedRuns(separator);
     const skip = (text: string, start: number): number => {
       // Text this long may contain an oversized row, so leave it to the full parser, which checks the limit.
       if (!plain || line < plain.fromLine || text.length - start > tableLimits.rowLength) return start;
 
+      paddedRun ??= paddedRuns(separator);
       for (let at = start; ; ) {
         const run = plainRun(text, at, plain.pattern) ?? paddedRun(text, at, plain.pattern);
         if (!run) return at;

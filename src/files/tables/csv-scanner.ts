@@ -35,13 +35,6 @@ export const openCsvScanner = (
     return splitter.scan(text, isLast, { pattern: compiled.line, fromLine });
   };
 
-  const contentOf = (bytes: Buffer, count: number): string | Buffer => {
-    if (decoder.encoding !== 'utf-8') return decoder.write(bytes);
-
-    decoder.skipUtf8(bytes, count);
-    return bytes;
-  };
-
   const write = async (chunk: Buffer): Promise<(Row | PlainLines)[]> => {
     const [source, { encoding }] = [pattern(), decoder];
     const isWhole = chunk.length === chunkBytes && offset % chunkBytes === 0;
@@ -51,14 +44,14 @@ export const openCsvScanner = (
     const parts: (Row | PlainLines)[][] = [];
     let from = 0;
     for (const { start, end, count } of runs ?? []) {
-      parts.push(scan(decoder.write(chunk.subarray(from, start))));
+      if (start > from) parts.push(scan(decoder.write(chunk.subarray(from, start))));
       from = start;
 
       // The run may lie inside a quoted value, or follow the first accent of another encoding.
       const line = splitter.nextLine();
       if (line === undefined || line < fromLine || decoder.encoding !== encoding) continue;
 
-      parts.push([{ line, count, content: contentOf(chunk.subarray(start, end), count) }]);
+      parts.push([{ line, count, content: decoder.writeChecked(chunk.subarray(start, end), count) }]);
       splitter.skipLines(count);
       from = end;
     }

@@ -1,7 +1,6 @@
 /** Runs in a worker thread, ahead of the reader of a large CSV file; see `matching-ahead.ts`. */
 import { closeSync, openSync, readSync } from 'node:fs';
-import { openDecoder } from '../../platform/io/encoding.ts';
-import { FileError } from '../../platform/io/file-error.ts';
+import { checkedText } from '../../platform/io/encoding.ts';
 import { chunkBytes } from '../../platform/io/source.ts';
 import { plainRun } from './csv-records.ts';
 
@@ -19,22 +18,17 @@ export type MatchedRun = { readonly start: number; readonly end: number; readonl
 const lineFeed = 0x0a;
 /** The reader matches a shorter run faster than it stops for one. */
 const minRunLength = 1_024;
+/** V8 maps new memory for each string above 128 kB, which costs five times as much as decoding it. */
+const pieceBytes = 56 * 1024;
 const buffer = Buffer.allocUnsafe(chunkBytes);
 
-/** Returns undefined if the bytes are not valid. The reader then decodes them, and knows their line numbers. */
-const textOf = (bytes: Buffer, encoding: string): string | undefined => {
-  try {
-    return openDecoder('', { encoding }).write(bytes);
-  } catch (error) {
-    if (error instanceof FileError) return undefined;
-    throw error;
-  }
-};
-
-/** A run may lie inside a quoted value. The reader ignores it then, since it takes one only at the start of a record. */
-const runsIn = (chunk: Buffer, encoding: string, pattern: RegExp): MatchedRun[] => {
-  const [first, last] = [chunk.indexOf(lineFeed), chunk.lastIndexOf(lineFeed) + 1];
-  const text = first < 0 ? undefined : textOf(chunk.subarray(first, last), encoding);
+/**
+ * Finds the runs between the line feeds at `first` and before `last`. A run may lie inside a quoted value. The reader
+ * ignores it then, since it takes one only at the start of a record.
+ */
+const runsIn = (first: number, last: number, encoding: string, pattern: RegExp): MatchedRun[] => {
+  // The reader decodes invalid bytes itself, since it knows their line numbers.
+  const text = checkedText(buffer.subarray(first, last), encoding);
   if (!text) return [];
 
   let known = { index: 0, offset: first };
@@ -58,13 +52,25 @@ const runsIn = (chunk: Buffer, encoding: string, pattern: RegExp): MatchedRun[] 
   return runs;
 };
 
+/** Divides the whole lines of a chunk into pieces. Each begins with the line feed that ends the one before. */
+function* piecesOf(chunk: Buffer): Generator<[first: number, last: number]> {
+  const end = chunk.lastIndexOf(lineFeed);
+
+  for (let first = chunk.indexOf(lineFeed); first < end; ) {
+    const next = chunk.indexOf(lineFeed, Math.min(first + pieceBytes, end));
+    yield [first, next + 1];
+    first = next;
+  }
+}
+
 export default ({ path, offsets, encoding, pattern }: Stripe): MatchedRun[][] => {
   const line = new RegExp(pattern, 'y');
   const file = openSync(path, 'r');
   try {
     return offsets.map((offset) => {
       const length = readSync(file, buffer, 0, chunkBytes, offset);
-      return runsIn(buffer.subarray(0, length), encoding, line);
+      const pieces = [...piecesOf(buffer.subarray(0, length))];
+      return pieces.flatMap(([first, last]) => runsIn(first, last, encoding, line));
     });
   } finally {
     closeSync(file);

@@ -49,7 +49,7 @@ export class ByteBuffer {
     target.setInt32(lastWord + shift, view.getInt32(lastWord, true), true);
   }
 
-  /** Writes the digits of an integer from 0 to 2^31 - 1. */
+  /** Writes the digits of an integer from 0 to 2^34. */
   putInteger(integer: number): void {
     const start = this.length++;
     for (let power = 10; power <= integer; power *= 10) this.length++;

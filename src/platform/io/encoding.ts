@@ -26,8 +26,8 @@ export type Decoder = {
    * @throws FileError naming the line that cannot be decoded
    */
   readonly write: (chunk: Uint8Array) => string;
-  /** Passes over whole lines that the caller knows to be valid UTF-8, while `encoding` is `utf-8`. */
-  readonly skipUtf8: (bytes: Uint8Array, lines: number) => void;
+  /** Takes whole lines that `checkedText` has accepted in the present `encoding`. UTF-8 stays undecoded. */
+  readonly writeChecked: (bytes: Buffer, lines: number) => string | Buffer;
   readonly end: () => string;
 };
 
@@ -134,6 +134,8 @@ export const openDecoder = (name: string, options?: EncodingOptions): Decoder =>
   let carried: Buffer = Buffer.alloc(0);
   let isStart = true;
   let line = 1;
+  /** The last chunk's text. Its lines are counted only if another chunk follows. */
+  let uncounted = '';
 
   const refuse = (problem: string, linesBefore: number, examples: string): never => {
     const other = option && !marked ? `, or name its encoding with ${option}, such as ${examples}` : '';
@@ -197,8 +199,9 @@ export const openDecoder = (name: string, options?: EncodingOptions): Decoder =>
     if (length === 0) return '';
 
     if (isStart) readHead(bytes);
+    line += countLines(uncounted);
     const text = decode(bytes.subarray(0, length));
-    line += countLines(text);
+    uncounted = text;
 
     const wasStart = isStart;
     isStart = false;
@@ -210,10 +213,26 @@ export const openDecoder = (name: string, options?: EncodingOptions): Decoder =>
       return encoding ?? 'utf-8';
     },
     write: (chunk) => take(chunk, false),
-    skipUtf8: (bytes, lines) => {
+    writeChecked: (bytes, lines) => {
       if (encoding === undefined && !isAscii(bytes)) encoding = 'utf-8';
       line += lines;
+      return encoding === 'windows-1252' ? decodeWindows1252(bytes) : bytes;
     },
     end: () => take(new Uint8Array(), true) + (library?.end() ?? ''),
   };
+};
+
+/**
+ * Decodes whole lines from the middle of a file in UTF-8 or Windows-1252. Returns undefined if the file's decoder
+ * might refuse them, whichever options it has.
+ */
+export const checkedText = (bytes: Buffer, encoding: string): string | undefined => {
+  const decoder = openDecoder('');
+  try {
+    const text = decoder.write(bytes) + decoder.end();
+    return decoder.encoding === encoding || isAscii(bytes) ? text : undefined;
+  } catch (error) {
+    if (error instanceof FileError) return undefined;
+    throw error;
+  }
 };

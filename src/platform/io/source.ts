@@ -70,6 +70,9 @@ export const headOf = async (source: Source): Promise<Buffer> => {
   return Buffer.alloc(0);
 };
 
+/** Each read is a round trip to the thread pool, which costs more than copying a chunk. */
+const chunksPerRead = 4;
+
 /**
  * The chunks of `chunksOf` in one shared buffer, for a reader that keeps none of them. A new buffer for each chunk
  * makes the garbage collector cost more than the reading.
@@ -84,12 +87,12 @@ export async function* blocksOf(source: Source, signal?: AbortSignal): AsyncGene
     throw unreadable(source.name, error);
   };
   await using file = await open(source.path).catch(fail);
-  const buffer = Buffer.allocUnsafe(chunkBytes);
+  const buffer = Buffer.allocUnsafe(chunksPerRead * chunkBytes);
   for (;;) {
     signal?.throwIfAborted();
     const { bytesRead } = await file.read(buffer).catch(fail);
     if (bytesRead === 0) return;
-    yield buffer.subarray(0, bytesRead);
+    yield* piecesOf(buffer.subarray(0, bytesRead));
   }
 }
 
