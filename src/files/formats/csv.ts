@@ -5,6 +5,7 @@ import { detectDialect, hasOnlyDecimalCommas, separatorLine } from '../tables/cs
 import { openCsvSplitter } from '../tables/csv-records.ts';
 import { type ChunkReader, openCsvScanner } from '../tables/csv-scanner.ts';
 import { layoutAdvice } from '../tables/fixed-layout.ts';
+import type { LinePattern } from '../tables/line-pattern.ts';
 import { openMatchingAhead } from '../tables/matching-ahead.ts';
 import type { RecordOptions, Records } from '../tables/records.ts';
 import { mode, type PlainLines, type Row } from '../tables/rows.ts';
@@ -98,7 +99,7 @@ const openCsv = async (source: Source, options: RecordOptions): Promise<Records>
   }
 
   async function* scanned(
-    pattern: () => string | undefined,
+    pattern: () => LinePattern | undefined,
     fromLine: number,
   ): AsyncGenerator<(Row | PlainLines)[]> {
     const size = 'path' in source ? await sizeOf(source.path) : 0;

@@ -5,6 +5,7 @@ import { openRecords } from '../formats/formats.ts';
 import { findGroupTotals, type GroupTotals, groupTotalsText } from '../tables/group-totals.ts';
 import { isValue } from '../tables/header.ts';
 import { findLayout, hasKeysIn, type Layout, type LayoutOptions, type Skipped } from '../tables/layout.ts';
+import type { LinePattern } from '../tables/line-pattern.ts';
 import { type MergedRange, openLabelFiller } from '../tables/merged.ts';
 import type { FileFacts, RecordOptions, Records, Scan } from '../tables/records.ts';
 import { columnsToSum, openRowFilter } from '../tables/row-filter.ts';
@@ -45,7 +46,9 @@ export type Table = AsyncDisposable & {
    * unsplit.
    */
   readonly scan?: Pick<Scan, 'dialect'> & {
-    readonly batches: (pattern: () => string | undefined) => AsyncIterable<readonly (Row | PlainLines)[]>;
+    readonly batches: (
+      pattern: () => LinePattern | undefined,
+    ) => AsyncIterable<readonly (Row | PlainLines)[]>;
   };
   /**
    * Returns what was detected or assumed about the file, such as its encoding and skipped rows. It is
@@ -200,7 +203,7 @@ const findTable = async (source: Source, records: Records, options: TableOptions
 
   async function* scanned(
     scan: Scan,
-    pattern: () => string | undefined,
+    pattern: () => LinePattern | undefined,
   ): AsyncGenerator<(Row | PlainLines)[]> {
     // The first row below the header may hold units of measure, so it is always split into cells.
     const first = sample.find(({ line }) => line >= layout.firstLine)?.line ?? Infinity;

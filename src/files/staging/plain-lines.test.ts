@@ -239,6 +239,34 @@ it.each(Object.entries(layouts))(
   },
 );
 
+it.each([16, 17, 600])('the fast and slow CSV paths give the same rows of %i columns', async (width) => {
+  const row = Array.from({ length: width }, (_, at) => ['12', '"a;b"', '1,50'][at % 3] ?? '');
+  const [header, plain] = [row.map((_, at) => `v${at}`).join(';'), row.join(';')];
+  const { columns } = await inspect(await fileOf(`${header}\n${plain}\n${plain}\n`), {});
+
+  const edges = [15, 16, width - 1].filter((at) => at < width);
+  const others = edges.flatMap((at) =>
+    ['', ' x', '"a"";"', '"a\nb"', '1;2'].map((value) => row.with(at, value)),
+  );
+  const lines = [...others, row.slice(0, 16), row.slice(0, -1)].flatMap((cells) => [plain, cells.join(';')]);
+  const file = await fileOf([header, ...lines, plain, ''].join('\n'));
+
+  expect(await staged(file, columns, { bulkBytes: 0 })).toEqual(
+    await staged(file, columns, { bulkBytes: Infinity }),
+  );
+  expect(await countPlain(file, columns, {})).toBeGreaterThanOrEqual(lines.length / 2);
+});
+
+it("the fast CSV path compares the spellings in a file's first lines, however long they are", async () => {
+  const numberAt = (at: number): string => (at === 190 ? '7.10' : at % 2 === 0 ? '7.1' : '7.25');
+  const rows = Array.from({ length: 250 }, (_, at) => `${numberAt(at)},${'p'.repeat(8_000)}\n`);
+  const file = await fileOf(`x,pad\n${rows.join('')}`);
+
+  const { columns } = await inspect(file, { bulkBytes: 0 });
+  expect(columns[0]?.note).toContain('on line 192');
+  expect(columns).toEqual((await inspect(file, { bulkBytes: Infinity })).columns);
+});
+
 describe('a large file', () => {
   /**
    * Writes a file of several batches. Padding keeps the row count low, so that the slow path finishes

@@ -1,9 +1,10 @@
-// The fast path for large CSV files. One regular expression recognises a plain line: a data row whose every cell is
+// The fast path for large CSV files. One pattern recognises a plain line: a data row whose every cell is
 // written in the usual way. Such lines go to DuckDB as they are. Any other record, such as a title, a total or a row
 // with an odd value, is split and converted by itself, so both paths give the same rows, line numbers and rejections.
 
 import type { Table } from '../reading/table.ts';
 import type { Column } from '../tables/columns.ts';
+import type { LinePattern } from '../tables/line-pattern.ts';
 import type { Digits } from '../tables/profile.ts';
 import { totalLineStart } from '../tables/totals.ts';
 import { digitsOfType, plainMissing, plainValue } from './plain-cells.ts';
@@ -14,8 +15,8 @@ import { digitsOfType, plainMissing, plainValue } from './plain-cells.ts';
  */
 export type PlainColumn = { readonly column: Column; readonly digits?: Digits };
 
-/** The column limit of the fast path. The pattern of a wider table takes too long to compile. */
-const maxColumns = 500;
+/** The cells in each part of a line's pattern. That of a time of day has about 1 kB. */
+const cellsPerPart = 16;
 
 /** Characters that end a line, or that the reader changes or rejects: NUL, combining accents and surrogates. */
 const notPlain = String.raw`"\r\n\0\u0300-\u036f\ud800-\udfff`;
@@ -27,8 +28,7 @@ export const canScan = ({ scan, header }: Table): boolean =>
   scan !== undefined &&
   /^[,;|\t]$/.test(scan.dialect.separator) &&
   scan.dialect.quote !== "'" &&
-  header.length > 1 &&
-  header.length <= maxColumns;
+  header.length > 1;
 
 type Syntax = { readonly separator: string; readonly hasQuotes: boolean };
 
@@ -61,11 +61,8 @@ const cellPattern = ({ column, digits }: PlainColumn, syntax: Syntax): string =>
   return syntax.hasQuotes ? `(?:${bare}|"${plain}")` : bare;
 };
 
-/**
- * Builds the regular expression source for one plain line, including its line ending. The table must satisfy
- * `canScan`.
- */
-export const plainLine = ({ header, layout, scan }: Table, columns: readonly PlainColumn[]): string => {
+/** Builds the pattern of one plain line. The table must satisfy `canScan`. */
+export const plainLine = ({ header, layout, scan }: Table, columns: readonly PlainColumn[]): LinePattern => {
   const { separator: character = '', quote, lineEnding = '\n' } = scan?.dialect ?? {};
   const separator = literal(character);
   const title = literal(layout?.titles[0] ?? '').replaceAll('"', '""');
@@ -77,5 +74,11 @@ export const plainLine = ({ header, layout, scan }: Table, columns: readonly Pla
   ];
   const cells = columns.map((column) => cellPattern(column, { separator, hasQuotes: quote !== 'none' }));
   const trailing = separator.repeat((layout?.rawWidth ?? 0) - header.length);
-  return `(?!${notData.join('|')})${cells.join(separator)}${trailing}${lineEnding}`;
+
+  return Array.from({ length: Math.ceil(cells.length / cellsPerPart) }, (_, part) => {
+    const [from, to] = [part * cellsPerPart, (part + 1) * cellsPerPart];
+    const start = part === 0 ? `(?!${notData.join('|')})` : '';
+    const end = to < cells.length ? separator : trailing + lineEnding;
+    return start + cells.slice(from, to).join(separator) + end;
+  });
 };

@@ -10,7 +10,8 @@ import type { Table } from '../reading/table.ts';
 import { columnsOf, type TypedOptions } from '../reading/typed-table.ts';
 import type { Column } from '../tables/columns.ts';
 import { type CsvDialect, firstRows } from '../tables/csv-records.ts';
-import { addValue, emptyProfile, type Profile } from '../tables/profile.ts';
+import type { LinePattern } from '../tables/line-pattern.ts';
+import { addValue, comparedLines, emptyProfile, type Profile } from '../tables/profile.ts';
 import { isPlainLines, type PlainLines, type Row } from '../tables/rows.ts';
 import { type PlainColumn, plainLine } from './plain-lines.ts';
 import { isSameReading, openStage, type Stage, type StagedRows, type StageOptions } from './stage.ts';
@@ -84,7 +85,8 @@ const openProfiler = (name: string, table: Table, dialect: CsvDialect, options: 
     if (!problem) for (const [at, profile] of profiles.entries()) addValue(profile, cells[at], line);
   };
   const addSample = (lines: PlainLines): void => {
-    wanted += lines.count / sampleEvery;
+    const compared = Math.min(lines.count, comparedLines + 1 - lines.line);
+    wanted += Math.max(compared, lines.count / sampleEvery);
     const sample = wanted < 1 ? [] : firstRows(lines, Math.floor(wanted), dialect);
     wanted -= sample.length;
     for (const row of sample) addRow(row);
@@ -108,7 +110,7 @@ const openProfiler = (name: string, table: Table, dialect: CsvDialect, options: 
      * Records a provisional guess of the columns, and returns the pattern of the lines that match it, which
      * type inference may skip.
      */
-    assume: (columns: readonly Column[]): string => {
+    assume: (columns: readonly Column[]): LinePattern => {
       const plain = columns.map((column, at) => plainColumn(column, profiles[at] as Profile));
       const pattern = plainLine(table, plain);
       assumed.set(JSON.stringify(columns, ['type', 'decimal', 'dateOrder', 'empty']), columns);
@@ -141,7 +143,7 @@ export const scanProfile = async (
   await using cleanup = new AsyncDisposableStack();
   let staging: { stage: Stage; columns: readonly Column[] } | undefined;
   let first: (readonly (Row | PlainLines)[])[] | undefined = [];
-  let pattern: string | undefined;
+  let pattern: LinePattern | undefined;
   for await (const batch of scan.batches(() => pattern)) {
     profiler.add(batch);
     if (first && first.push(batch) < firstBatches) continue;

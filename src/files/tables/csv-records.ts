@@ -3,6 +3,7 @@
 
 import { cleanText } from '../../platform/columns/read.ts';
 import { FileError } from '../../platform/io/file-error.ts';
+import type { LineMatcher } from './line-pattern.ts';
 import { type Cell, type PlainLines, type Row, type RowProblem, tableLimits } from './rows.ts';
 
 export type CsvDialect = {
@@ -157,18 +158,18 @@ const openQuoteJudge = (dialect: CsvDialect) => {
   };
 };
 
-/**
- * Selects the lines, from `fromLine` on, that need not be split into cells. `pattern` is a sticky regex that
- * matches one whole line with its line ending.
- */
-type PlainPattern = { readonly pattern: RegExp; readonly fromLine: number };
+/** Selects the lines, from `fromLine` on, that need not be split into cells. */
+type PlainPattern = { readonly match: LineMatcher; readonly fromLine: number };
 
 /** Consecutive plain lines, and the offset after them. */
 type Run = { readonly count: number; readonly text: string; readonly end: number };
 
-export const plainRun = (text: string, start: number, pattern: RegExp): Run | undefined => {
+export const plainRun = (text: string, start: number, match: LineMatcher): Run | undefined => {
   let [end, count] = [start, 0];
-  for (pattern.lastIndex = start; pattern.test(text); count++) end = pattern.lastIndex;
+  for (let next = match(text, end); next !== undefined; next = match(text, end)) {
+    end = next;
+    count++;
+  }
 
   return count === 0 ? undefined : { count, text: text.slice(start, end), end };
 };
@@ -179,14 +180,13 @@ const paddedRuns = (separator: string) => {
   const padding = ` (?:(?<=^ |${edge} ) *|(?<!  ) *(?=${edge}))`;
   const [bare, besideQuotes] = [new RegExp(padding, 'g'), new RegExp(`("[^"]*")|${padding}`, 'g')];
 
-  return (text: string, start: number, pattern: RegExp): Run | undefined => {
+  return (text: string, start: number, match: LineMatcher): Run | undefined => {
     const lines: string[] = [];
     let end = start;
     for (let next = text.indexOf('\n', end) + 1; next > 0; next = text.indexOf('\n', end) + 1) {
       const line = text.slice(end, next);
       const trimmed = line.includes('"') ? line.replace(besideQuotes, '$1') : line.replace(bare, '');
-      pattern.lastIndex = 0;
-      if (trimmed.length === line.length || !pattern.test(trimmed)) break;
+      if (trimmed.length === line.length || match(trimmed, 0) === undefined) break;
 
       lines.push(trimmed);
       end = next;
@@ -260,7 +260,7 @@ export const openCsvSplitter = (name: string, dialect: CsvDialect) => {
 
       paddedRun ??= paddedRuns(separator);
       for (let at = start; ; ) {
-        const run = plainRun(text, at, plain.pattern) ?? paddedRun(text, at, plain.pattern);
+        const run = plainRun(text, at, plain.match) ?? paddedRun(text, at, plain.match);
         if (!run) return at;
 
         items.push({ line, count: run.count, content: run.text });

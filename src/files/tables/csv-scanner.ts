@@ -1,7 +1,9 @@
 /** Turns the chunks of a large CSV file into rows and runs of plain lines, with the runs that other threads have matched. */
+
 import type { Decoder } from '../../platform/io/encoding.ts';
 import { chunkBytes } from '../../platform/io/source.ts';
 import type { openCsvSplitter } from './csv-records.ts';
+import { type LinePattern, openLineCompiler } from './line-pattern.ts';
 import type { MatchingAhead } from './matching-ahead.ts';
 import type { PlainLines, Row } from './rows.ts';
 
@@ -13,7 +15,7 @@ export type ChunkReader<Item> = {
 
 type ScanOptions = {
   /** Returns the present pattern of a plain line, if there is one. */
-  readonly pattern: () => string | undefined;
+  readonly pattern: () => LinePattern | undefined;
   /** The first line that may be plain. */
   readonly fromLine: number;
   readonly ahead: MatchingAhead | undefined;
@@ -24,15 +26,12 @@ export const openCsvScanner = (
   decoder: Decoder,
   { pattern, fromLine, ahead }: ScanOptions,
 ): ChunkReader<Row | PlainLines> => {
-  let compiled: { readonly source: string; readonly line: RegExp } | undefined;
+  const compile = openLineCompiler();
   let offset = 0;
 
   const scan = (text: string, isLast = false): (Row | PlainLines)[] => {
     const source = pattern();
-    if (source === undefined) return splitter.scan(text, isLast);
-
-    if (source !== compiled?.source) compiled = { source, line: new RegExp(source, 'y') };
-    return splitter.scan(text, isLast, { pattern: compiled.line, fromLine });
+    return splitter.scan(text, isLast, source && { match: compile(source), fromLine });
   };
 
   const write = async (chunk: Buffer): Promise<(Row | PlainLines)[]> => {

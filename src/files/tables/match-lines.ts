@@ -1,15 +1,17 @@
 /** Runs in a worker thread, ahead of the reader of a large CSV file; see `matching-ahead.ts`. */
+
 import { closeSync, openSync, readSync } from 'node:fs';
 import { checkedText } from '../../platform/io/encoding.ts';
 import { chunkBytes } from '../../platform/io/source.ts';
 import { plainRun } from './csv-records.ts';
+import { type LineMatcher, type LinePattern, openLineCompiler } from './line-pattern.ts';
 
 export type Stripe = {
   readonly path: string;
   /** The positions in the file at which its chunks begin. */
   readonly offsets: readonly number[];
   readonly encoding: string;
-  readonly pattern: string;
+  readonly pattern: LinePattern;
 };
 
 /** Consecutive plain lines, between two byte offsets of a chunk. */
@@ -21,12 +23,13 @@ const minRunLength = 1_024;
 /** V8 maps new memory for each string above 128 kB, which costs five times as much as decoding it. */
 const pieceBytes = 56 * 1024;
 const buffer = Buffer.allocUnsafe(chunkBytes);
+const compile = openLineCompiler();
 
 /**
  * Finds the runs between the line feeds at `first` and before `last`. A run may lie inside a quoted value. The reader
  * ignores it then, since it takes one only at the start of a record.
  */
-const runsIn = (first: number, last: number, encoding: string, pattern: RegExp): MatchedRun[] => {
+const runsIn = (first: number, last: number, encoding: string, match: LineMatcher): MatchedRun[] => {
   // The reader decodes invalid bytes itself, since it knows their line numbers.
   const text = checkedText(buffer.subarray(first, last), encoding);
   if (!text) return [];
@@ -43,7 +46,7 @@ const runsIn = (first: number, last: number, encoding: string, pattern: RegExp):
 
   const runs: MatchedRun[] = [];
   for (let start = 1; start > 0 && start < text.length; ) {
-    const run = plainRun(text, start, pattern);
+    const run = plainRun(text, start, match);
     if (run && run.end - start >= minRunLength) {
       runs.push({ start: offsetOf(start), end: offsetOf(run.end), count: run.count });
     }
@@ -64,13 +67,13 @@ function* piecesOf(chunk: Buffer): Generator<[first: number, last: number]> {
 }
 
 export default ({ path, offsets, encoding, pattern }: Stripe): MatchedRun[][] => {
-  const line = new RegExp(pattern, 'y');
+  const match = compile(pattern);
   const file = openSync(path, 'r');
   try {
     return offsets.map((offset) => {
       const length = readSync(file, buffer, 0, chunkBytes, offset);
       const pieces = [...piecesOf(buffer.subarray(0, length))];
-      return pieces.flatMap(([first, last]) => runsIn(first, last, encoding, line));
+      return pieces.flatMap(([first, last]) => runsIn(first, last, encoding, match));
     });
   } finally {
     closeSync(file);

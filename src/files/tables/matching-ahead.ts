@@ -2,7 +2,9 @@
  * Matching plain lines is most of a large CSV file's scan, so other threads match the next chunks meanwhile. The reader
  * passes their runs on as bytes, and decodes and matches only the rest.
  */
+
 import { availableParallelism } from 'node:os';
+import { isDeepStrictEqual } from 'node:util';
 import { chunkBytes } from '../../platform/io/source.ts';
 import type { MatchedRun, Stripe } from './match-lines.ts';
 
@@ -55,7 +57,8 @@ export const openMatchingAhead = async (path: string, size: number): Promise<Mat
 
       // The pattern changes with what the reader learns, such as a longer number.
       const found = stripes.get(current);
-      const isUsable = found?.pattern === reading.pattern && found.encoding === reading.encoding;
+      const isUsable =
+        found?.encoding === reading.encoding && isDeepStrictEqual(found.pattern, reading.pattern);
       return isUsable ? (await found.results)[(offset % stripeBytes) / chunkBytes] : undefined;
     },
     [Symbol.asyncDispose]: () => pool.destroy(),

@@ -124,7 +124,7 @@ const addDigits = (digits: Digits, value: string | undefined): void => {
  * Number of lines, from the top of the file, that are checked for one number written in two ways (`1.1`,
  * `1.10`). The fast CSV path profiles all of these lines too.
  */
-const comparedLines = 200;
+export const comparedLines = 200;
 
 const addSpelling = ({ spellings, first }: Profile, text: string, line: number): void => {
   if (line > comparedLines || !/^\d+\.\d+$/.test(text)) return;

@@ -3,6 +3,7 @@ import type { EncodingOptions } from '../../platform/io/encoding.ts';
 import type { CsvDialect } from './csv-records.ts';
 import type { FixedLayout } from './fixed-layout.ts';
 import type { KnownHeader } from './header.ts';
+import type { LinePattern } from './line-pattern.ts';
 import type { MergedRange } from './merged.ts';
 import type { PlainLines, Row } from './rows.ts';
 
@@ -70,11 +71,11 @@ export type Records = AsyncDisposable & {
 export type Scan = {
   readonly dialect: CsvDialect & { readonly lineEnding: '\n' | '\r\n' };
   /**
-   * Yields the file's rows in batches. From line `fromLine` on, lines that match the regex from `pattern`
+   * Yields the file's rows in batches. From line `fromLine` on, lines that match the result of `pattern`
    * stay raw text instead of being split into cells. `pattern` is called before each batch.
    */
   readonly batches: (
-    pattern: () => string | undefined,
+    pattern: () => LinePattern | undefined,
     fromLine: number,
   ) => AsyncIterable<(Row | PlainLines)[]>;
   /**
