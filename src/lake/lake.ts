@@ -160,6 +160,7 @@ export {
   registerModel,
   requestRefresh,
   staleModels,
+  stalenessOf,
   waitingModels,
 } from './model-registry/staleness.ts';
 export { cpfColumns } from './policies/cpf-columns.ts';
@@ -393,9 +394,11 @@ export {
   type Attempt,
   areAlertsDue,
   attemptOf,
+  type BuildRecords,
   latestRun,
   missingSources,
   whyStale,
+  withBuildRecords,
 } from './sql-models/transforms/state.ts';
 export type { TransformGraphDeps } from './sql-models/transforms/transform.ts';
 export {

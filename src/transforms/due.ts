@@ -1,6 +1,13 @@
 /** Decides which transforms a worker refreshes now. */
 
-import { type Attempt, adoptZone, areAlertsDue, attemptOf, latestRun } from '../lake/lake.ts';
+import {
+  type Attempt,
+  adoptZone,
+  areAlertsDue,
+  attemptOf,
+  latestRun,
+  withBuildRecords,
+} from '../lake/lake.ts';
 import { isUnattended } from '../platform/jobs/retry-policy.ts';
 import type { Run } from '../platform/jobs/runs.ts';
 import { type GraphDeps, transformNodes } from './graph.ts';
@@ -44,9 +51,13 @@ export const dueTransforms = async (deps: GraphDeps, { ignoresPauses = false } =
 
   const graph = await inUse(deps, await transformNodes(deps));
   await adoptZone(deps.pool, graph);
+  const surveyed = await withBuildRecords(
+    deps,
+    graph.map(({ table }) => table),
+  );
 
   for (const node of graph) {
-    const { state } = await stateOf(deps, node);
+    const { state } = await stateOf(surveyed, node);
     const hasDueAlerts =
       state === 'current' && node.transform && !node.wait && (await areAlertsDue(deps, node.transform));
     if ((state === 'current' && !hasDueAlerts) || state === 'waiting') continue;

@@ -164,11 +164,13 @@ export const lakeGraph = async (deps: GraphDeps): Promise<LakeNode[]> => {
 export const transformNodes = async (deps: GraphDeps): Promise<TransformNode[]> =>
   (await lakeGraph(deps)).filter((node) => node.kind === 'transform');
 
-/** Finds a table by its full or short name, or by its file's path. Two definitions may claim one table. */
+/** Whether `name` is a table's full or short name, or its file's path. */
+export const isNamed = ({ table, path }: Definition, name: string): boolean =>
+  table === name || table.endsWith(`.${name}`) || `/${name}`.endsWith(`/${path}`);
+
+/** Two definitions may claim one table. */
 const nodesNamed = (graph: readonly TransformNode[], name: string): TransformNode[] => {
-  const matches = graph.filter(
-    ({ table, path }) => table === name || table.endsWith(`.${name}`) || `/${name}`.endsWith(`/${path}`),
-  );
+  const matches = graph.filter((node) => isNamed(node, name));
   const tables = new Set((matches.length > 0 ? matches : graph.filter(isFile)).map(({ table }) => table));
   if (matches.length > 0 && tables.size === 1) return matches;
 

@@ -1,4 +1,5 @@
 import {
+  type Definition,
   type TableOutcome as Outcome,
   type TransformDeps as RefreshDeps,
   refreshTransforms,
@@ -7,7 +8,7 @@ import {
   upstream,
 } from '../lake/lake.ts';
 import { loadedPipelines } from '../pipelines/pipelines.ts';
-import { type GraphDeps, isFile, selectNodes, transformNodes } from './graph.ts';
+import { type GraphDeps, isFile, isNamed, selectNodes, transformNodes } from './graph.ts';
 import { recordFiles } from './store.ts';
 
 export type TransformDeps = GraphDeps & RefreshDeps;
@@ -64,7 +65,9 @@ export const runTransforms = async (
   deps: TransformDeps,
   { names, upTo, rebuild, isWorker = false, signal }: RunRequest,
 ): Promise<TableOutcome[]> => {
-  const graph = await transformNodes(deps);
+  const wanted = upTo ?? names;
+  const isWanted = (definition: Definition): boolean => wanted.some((name) => isNamed(definition, name));
+  const graph = await transformNodes({ ...deps, focus: wanted.length > 0 ? isWanted : undefined });
   const { targets, nodes } = upTo
     ? { targets: new Set<TransformNode>(), nodes: upstream(graph, ({ model }) => upTo.includes(model.table)) }
     : await selectTables(deps, graph, names);

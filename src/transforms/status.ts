@@ -17,6 +17,7 @@ import {
   type TransformNode,
   transformOwner,
   whyStale,
+  withBuildRecords,
 } from '../lake/lake.ts';
 import { recordedRemovals, tablesBehind } from './behind.ts';
 import { type GraphDeps, isFile, transformNodes } from './graph.ts';
@@ -97,13 +98,17 @@ export const listTransforms = async (deps: GraphDeps & ModelDeps): Promise<Liste
   for (const table of [...(await keptTables(pool)), ...(await recordedRemovals(pool))])
     outdated.delete(table);
 
+  const surveyed = await withBuildRecords(
+    deps,
+    graph.map(({ table }) => table),
+  );
   const entries: Entry[] = [];
   for (const node of graph) {
     const { table, reads } = node.model;
     const behind = reads.find((source) => outdated.has(source));
     if (behind) outdated.add(table);
 
-    const own = await stateOf(deps, node);
+    const own = await stateOf(surveyed, node);
     if (own.state !== 'current') outdated.add(table);
     const reason = behind && `its source ${behind} is not up to date`;
     const state: TransformState = reason && own.state === 'current' ? { state: 'stale', reason } : own;

@@ -70,6 +70,46 @@ it('reports each mistake with its file and line, and builds the other tables', a
   expect(await fixture.rows('m.good')).toEqual([{ n: 1 }]);
 });
 
+it('builds a named table and its relatives without looking at the other tables', async () => {
+  await using folder = await openTransforms(fixture, {
+    'foco/a.sql': 'FROM foco.origem',
+    'foco/b.sql': 'FROM foco.a UNION ALL FROM foco.c',
+    'foco/c.sql': 'SELECT 3 AS n',
+    'foco/alheia.sql': 'FROM foco.origem',
+  });
+  await folder.put('foco.origem', 'SELECT 1 AS n');
+  await folder.run('alheia');
+
+  // The metadata cache belongs to a store object, so this one starts without it.
+  const { lake } = folder.deps;
+  const store = { ...lake.store, get: vi.fn(lake.store.get) };
+  const built = await runTransforms({ ...folder.deps, lake: { ...lake, store } }, { names: ['a'], signal });
+
+  expect(built.map(({ table, state }) => `${table} ${state}`)).toEqual([
+    'foco.a done',
+    'foco.c done',
+    'foco.b done',
+  ]);
+  expect(store.get.mock.calls.filter(([key]) => key.includes('alheia'))).toEqual([]);
+});
+
+it('finds that nothing is due with the same number of statements for any number of files', async () => {
+  await using folder = await openTransforms(fixture, { 'muitas/t0.sql': 'FROM muitas.origem' });
+  await folder.put('muitas.origem', 'SELECT 1 AS n');
+
+  const countStatements = async (): Promise<number[]> => {
+    await folder.run();
+    using postgres = vi.spyOn(database.pool, 'query');
+    using duckdb = vi.spyOn(folder.deps.session.connection, 'run');
+    expect(await dueTransforms(folder.deps)).toEqual([]);
+    return [postgres.mock.calls.length, duckdb.mock.calls.length];
+  };
+  const forOne = await countStatements();
+
+  await folder.write({ 'muitas/t1.sql': 'FROM muitas.t0', 'muitas/t2.sql': 'FROM muitas.t1' });
+  expect(await countStatements()).toEqual(forOne);
+});
+
 it('keeps the old rows if a test fails, and the new ones if an alert fires or cannot run', async () => {
   const file = (alert: string): Record<string, string> => ({
     't/total.sql': `SELECT sum(n)::int AS n FROM t.vendas

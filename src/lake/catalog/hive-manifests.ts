@@ -143,8 +143,8 @@ export const openHivePublisher = (lake: Lake): ((tables: readonly TableName[]) =
     const name = formatTableName(table);
     const known = shown.get(name);
     const now = lake.clock().getTime();
-    const current = await lake.catalog.load(table);
-    if (known && known.location === current?.metadataLocation && now - known.at < recheckAfterMs) return;
+    const isRecent = known && now - known.at < recheckAfterMs;
+    if (isRecent && known.location === (await lake.catalog.load(table))?.metadataLocation) return;
     shown.delete(name);
     const location = await refreshHiveManifests(lake, name);
     if (location !== undefined) shown.set(name, { location, at: now });

@@ -7,6 +7,7 @@ import {
   personalProperty,
 } from '../iceberg/governance.ts';
 import { currentSchema } from '../iceberg/metadata.ts';
+import type { Policies } from '../iceberg/policy-schema.ts';
 import { masksAfterDeclaring, masksChange } from '../iceberg/remembered-masks.ts';
 import { findTable, setProperties } from '../iceberg/tables.ts';
 import { declassificationChanges, endedDeclassification } from '../lineage/declassification.ts';
@@ -20,11 +21,15 @@ import type { ModelDeps } from '../sql-models/result.ts';
 import { type Draft, openDraft } from './draft.ts';
 
 /** Returns a table's policy, with only the personal columns that the table has: an entry such as `silver.*` may name others. */
-const policyIn = async (deps: ModelDeps, name: string): Promise<TablePolicy | undefined> => {
+const policyIn = async (
+  deps: ModelDeps,
+  name: string,
+  policies?: Policies,
+): Promise<TablePolicy | undefined> => {
   const table = await findTable(deps.lake, name);
   if (!table) return undefined;
 
-  const policy = await policyOfTable(deps.lake, await policiesOf(deps), table);
+  const policy = await policyOfTable(deps.lake, policies ?? (await policiesOf(deps)), table);
   const columns = currentSchema(table.metadata).fields.map((field) => field.name.toLowerCase());
   return {
     ...policy,
@@ -120,12 +125,13 @@ export const liftedMasks = async (
     });
   }
 
+  const policies = await policiesOf(draft);
   const lifted = new Map<string, LiftedMask[]>();
   for (const { table } of definitions) {
-    const kept = (await policyIn(draft, table))?.personal;
+    const kept = (await policyIn(draft, table, policies))?.personal;
     if (!kept?.size) continue;
 
-    const planned = (await policyIn(applied, table))?.personal;
+    const planned = (await policyIn(applied, table, policies))?.personal;
     const masks = [...kept]
       .map(
         ([column, { shown }]): LiftedMask => ({

@@ -4,19 +4,10 @@ import { isTableName } from '../iceberg/catalog.ts';
 import { ancestry } from '../iceberg/metadata.ts';
 import type { Lake, Table } from '../iceberg/table.ts';
 import { findReadableTable } from '../iceberg/unreadable.ts';
-import { type Baseline, type TableVersion, versionOf } from './baseline.ts';
+import { type TableVersion, versionOf } from './baseline.ts';
+import { type ModelRecord, readModelRecords } from './staleness.ts';
 
 type Deps = { readonly lake: Lake; readonly pool: Db };
-
-type Registration = { readonly reads: readonly string[] | null; readonly baseline: Baseline | null };
-
-const registrationOf = async (db: Db, model: string): Promise<Registration | undefined> => {
-  const { rows } = await db.query<Registration>(
-    'SELECT reads, baseline FROM sql_models WHERE table_name = $1',
-    [model],
-  );
-  return rows[0];
-};
 
 const loadTables = async (lake: Lake, names: readonly string[]): Promise<Map<string, Table>> => {
   const tables = new Map<string, Table>();
@@ -31,7 +22,7 @@ const loadTables = async (lake: Lake, names: readonly string[]): Promise<Map<str
 
 /** The tables that a registered model reads, also through views, by lower-case name. */
 export const registeredSources = async ({ lake, pool }: Deps, model: string): Promise<Map<string, Table>> =>
-  loadTables(lake, (await registrationOf(pool, model))?.reads ?? []);
+  loadTables(lake, (await readModelRecords(pool, [model])).get(model)?.reads ?? []);
 
 /** Without a recorded version, or if its snapshot has expired, the table's whole history counts. */
 const hasOutsideCommit = (table: Table, since: TableVersion | undefined): boolean => {
@@ -44,13 +35,10 @@ const hasOutsideCommit = (table: Table, since: TableVersion | undefined): boolea
 
 /** Returns a source of the model that another engine has changed since the model's last build. */
 export const sourceWrittenOutside = async (
-  { lake, pool }: Deps,
-  model: string,
+  lake: Lake,
+  { reads, baseline }: ModelRecord,
 ): Promise<string | undefined> => {
-  const registration = await registrationOf(pool, model);
-  const sources = await loadTables(lake, registration?.reads ?? []);
+  const sources = await loadTables(lake, reads ?? []);
 
-  return sources
-    .entries()
-    .find(([name, table]) => hasOutsideCommit(table, registration?.baseline?.sources[name]))?.[0];
+  return sources.entries().find(([name, table]) => hasOutsideCommit(table, baseline?.sources[name]))?.[0];
 };

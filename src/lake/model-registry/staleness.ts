@@ -61,25 +61,41 @@ export type Staleness = {
 
 type State = Pick<SqlModel, 'table' | 'hash' | 'incremental' | 'installationZone' | 'ignoresZone'>;
 
-/** Returns the partitions that a model must recompute, or undefined if it is up to date. */
-export const readStaleness = async (db: Db, model: State): Promise<Staleness | undefined> => {
-  const { rows } = await db.query<{
-    hash: string | null;
-    zone: string;
-    unknown: boolean;
-    may_have_drifted: boolean;
-    correction: string | null;
-    baseline: Baseline | null;
-    group_key: string | null;
-    version: string | null;
-  }>(
-    `SELECT hash, zone, reads IS NULL AS unknown, may_have_drifted, correction, baseline, group_key, version
-     FROM sql_models LEFT JOIN sql_model_stale USING (table_name) WHERE table_name = $1`,
-    [model.table],
+/** What is recorded of a registered model. `keys` and `versions` are those of its rows in `sql_model_stale`. */
+export type ModelRecord = {
+  readonly hash: string | null;
+  readonly zone: string;
+  readonly reads: readonly string[] | null;
+  readonly may_have_drifted: boolean;
+  readonly correction: string | null;
+  readonly baseline: Baseline | null;
+  readonly keys: readonly string[];
+  readonly versions: readonly string[];
+};
+
+export const readModelRecords = async (
+  db: Db,
+  tables: readonly string[],
+): Promise<Map<string, ModelRecord>> => {
+  const { rows } = await db.query<ModelRecord & { table_name: string }>(
+    `SELECT table_name, hash, zone, reads, may_have_drifted, correction, baseline, marks.*
+     FROM sql_models m, LATERAL (
+       SELECT coalesce(array_agg(group_key), '{}') AS keys, coalesce(array_agg(version::text), '{}') AS versions
+       FROM sql_model_stale WHERE table_name = m.table_name) marks
+     WHERE table_name = ANY ($1)`,
+    [tables],
   );
-  const versions = rows.flatMap(({ version }) => version ?? []);
+  return new Map(rows.map((row) => [row.table_name, row]));
+};
+
+/** Returns the partitions that a model must recompute, or undefined if it is up to date. */
+export const readStaleness = async (db: Db, model: State): Promise<Staleness | undefined> =>
+  stalenessOf(model, (await readModelRecords(db, [model.table])).get(model.table));
+
+/** Like `readStaleness`, from a record that was read before. */
+export const stalenessOf = (model: State, state: ModelRecord | undefined): Staleness | undefined => {
+  const { keys = [], versions = [] } = state ?? {};
   const whole = (reason: string): Staleness => ({ groups: null, versions, reason });
-  const [state] = rows;
   if (!state?.hash) return whole('this is its first build');
   if (state.hash !== model.hash) return whole('its definition changed');
 
@@ -89,14 +105,13 @@ export const readStaleness = async (db: Db, model: State): Promise<Staleness | u
   }
   if (state.correction) return { ...whole('an earlier release built it'), correction: state.correction };
 
-  const keys = rows.flatMap(({ group_key }) => group_key ?? []);
   const named = keys.flatMap((key) => (JSON.parse(key) as string | [] | null) ?? []);
   const areAllNamed = named.length === versions.length;
   const hasOnlyRowChanges = keys.length > 0 && keys.every((key) => key === unlisted);
-  if (state.unknown || state.may_have_drifted)
+  if (state.reads === null || state.may_have_drifted)
     return {
       ...whole('an earlier release built it'),
-      ...(areAllNamed && !state.unknown && { explained: named }),
+      ...(areAllNamed && state.reads !== null && { explained: named }),
       ...(hasOnlyRowChanges && { hasOnlyRowChanges }),
     };
 

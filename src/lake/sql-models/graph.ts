@@ -77,6 +77,29 @@ export const downstream = <Node extends ModelNode>(
   });
 };
 
+/**
+ * Returns the lower-case names of some tables, of all tables downstream, and of all tables upstream of both. `models`
+ * need not be sorted, and may have cycles.
+ */
+export const relatedTables = (models: readonly Dependency[], tables: readonly string[]): Set<string> => {
+  const edges = models.flatMap(({ table, reads }) =>
+    reads.map((source) => ({ reader: table.toLowerCase(), source: source.toLowerCase() })),
+  );
+  const related = new Set(tables.map((table) => table.toLowerCase()));
+
+  for (const [from, to] of [
+    ['source', 'reader'],
+    ['reader', 'source'],
+  ] as const) {
+    const leaving = Map.groupBy(edges, (edge) => edge[from]);
+    // A Set's iterator also visits the names added during the loop.
+    for (const table of related) {
+      for (const edge of leaving.get(table) ?? []) related.add(edge[to]);
+    }
+  }
+  return related;
+};
+
 /** Returns the models that match `isEnd` and their transitive dependencies. `graph` must be sorted. */
 export const upstream = <Node extends ModelNode>(
   graph: readonly Node[],

@@ -6,6 +6,7 @@ import { pathToFileURL } from 'node:url';
 import { type Consolidation, refuseRenamedEvents } from '../../consolidate/consolidate.ts';
 import {
   addProtection,
+  type BuildRecords,
   compareTables,
   type Draft,
   downstream,
@@ -25,6 +26,7 @@ import {
   sourceTables,
   type TableDifference,
   whyAlwaysComputeAll,
+  withBuildRecords,
   zoneChoice,
 } from '../../lake/lake.ts';
 import {
@@ -82,6 +84,7 @@ export type PlanDeps = Omit<GraphDeps, 'removed'> &
   };
 
 type Walk = PlanDeps & {
+  readonly records: BuildRecords;
   readonly draft: Draft;
   readonly planned: Map<string, PlannedTable>;
   /** The tables whose readers the pass would rebuild. */
@@ -380,9 +383,15 @@ export type Plan = {
   readonly graph: readonly LakeNode[];
 };
 
-export const planLake = async (deps: PlanDeps): Promise<Plan> => {
-  const takenOver = (deps.removed ?? []).filter(({ isRedeclared }) => isRedeclared).map(({ table }) => table);
-  const graph = await lakeGraph({ ...deps, removed: deps.removed?.map(({ table }) => table) });
+export const planLake = async (given: PlanDeps): Promise<Plan> => {
+  const takenOver = (given.removed ?? [])
+    .filter(({ isRedeclared }) => isRedeclared)
+    .map(({ table }) => table);
+  const graph = await lakeGraph({ ...given, removed: given.removed?.map(({ table }) => table) });
+  const deps = await withBuildRecords(
+    given,
+    graph.map(({ model }) => model.table),
+  );
 
   // A column that only the planned definitions make personal must be hidden among the old values too.
   const baseline = await openDraft(deps);

@@ -1,11 +1,11 @@
 /** Compares the definitions at hand with the records of what was built. It reads no data file. */
 
 import {
-  builtHashes,
+  type BuildRecords,
   findTable,
   isRedefined,
-  readStaleness,
   staleModels,
+  stalenessOf,
   whyStale,
 } from '../../lake/lake.ts';
 import { silverStatus } from '../../pipelines/pipelines.ts';
@@ -19,8 +19,11 @@ export type Status = {
   readonly isRedefined?: boolean;
 };
 
-export const statusOf = async (deps: Omit<GraphDeps, 'removed'>, node: LakeNode): Promise<Status> => {
-  const { pool, lake } = deps;
+export const statusOf = async (
+  deps: Omit<GraphDeps, 'removed'> & { readonly records: BuildRecords },
+  node: LakeNode,
+): Promise<Status> => {
+  const { pool, lake, records } = deps;
   const { table } = node.model;
 
   if (node.kind === 'pipeline') {
@@ -32,8 +35,9 @@ export const statusOf = async (deps: Omit<GraphDeps, 'removed'>, node: LakeNode)
   const model = sqlModelOf(node);
   if (!model) return { definition: (await findTable(lake, table)) ? 'same' : 'new', isStale: false };
 
-  const built = (await builtHashes(pool, [table])).get(table);
-  if (built === undefined) return { definition: 'new', isStale: false };
+  const record = records.models.get(table);
+  const built = record?.hash;
+  if (!built) return { definition: 'new', isStale: false };
   if (built !== model.hash) {
     return {
       definition: 'changed',
@@ -42,7 +46,7 @@ export const statusOf = async (deps: Omit<GraphDeps, 'removed'>, node: LakeNode)
     };
   }
 
-  if ((await readStaleness(pool, model))?.isRezoned) {
+  if (stalenessOf(model, record)?.isRezoned) {
     return { definition: 'rezoned', isStale: (await staleModels(pool)).has(table) };
   }
 

@@ -67,18 +67,46 @@ const convert = (value: unknown): unknown => {
   return node;
 };
 
+const serializedAhead = new WeakMap<DuckDBConnection, ReadonlyMap<string, string>>();
+
+/**
+ * Has DuckDB parse several queries in one statement, which costs a fraction of one for each. `parseTree` uses the results
+ * until they are disposed of.
+ */
+export const parseAhead = async (
+  connection: DuckDBConnection,
+  queries: readonly string[],
+): Promise<Disposable> => {
+  try {
+    const texts = queries.map(quoteText).join(', ');
+    const reader = await connection.runAndReadAll(
+      `SELECT sql, json_serialize_sql(sql) FROM (SELECT unnest([${texts}]) AS sql)`,
+    );
+    serializedAhead.set(connection, new Map(reader.getRows().map(([sql, json]) => [text(sql), text(json)])));
+  } catch {
+    // `parseTree` then parses each query alone, and reports the one that is to blame.
+  }
+
+  return { [Symbol.dispose]: () => void serializedAhead.delete(connection) };
+};
+
 /** Returns DuckDB's own tree, or its description of an error. */
 const serialize = async (connection: DuckDBConnection, sql: string): Promise<unknown> => {
   if (sql.includes('\0')) {
     throw new QueryError('the query has a NUL character; remove it');
   }
 
-  const reader = await connection
-    .runAndReadAll(`SELECT json_serialize_sql(${quoteText(sql)})`)
-    .catch((error: unknown) => {
-      throw new QueryError(messageOf(error));
-    });
-  const json = text(reader.getRows()[0]?.[0]).replace(bareInfinity, (token) =>
+  const alone = async (): Promise<string> => {
+    const reader = await connection
+      .runAndReadAll(`SELECT json_serialize_sql(${quoteText(sql)})`)
+      .catch((error: unknown) => {
+        throw new QueryError(messageOf(error));
+      });
+    return text(reader.getRows()[0]?.[0]);
+  };
+  const serialized = serializedAhead.get(connection)?.get(sql) ?? (await alone());
+
+  const json = serialized.replace(bareInfinity, (token) =>
     token.startsWith('"') ? token : token.replace('Infinity', '1e999'),
   );
   return parseJson(json);

@@ -1,5 +1,6 @@
 /** The dependency graph of transforms. */
 
+import { freezeLake } from '../../catalog/frozen.ts';
 import { formatTableName } from '../../iceberg/catalog.ts';
 import { heldNamespace, ownerProperty } from '../../iceberg/governance.ts';
 import { listTables } from '../../iceberg/tables.ts';
@@ -12,17 +13,17 @@ import {
   removedDefinitionsSql,
 } from '../../model-registry/removed-definitions.ts';
 import { registeredModels } from '../../model-registry/staleness.ts';
-import { parseStatement } from '../../query/duckdb-statement.ts';
 import { lower } from '../../query/parse-tree/node.ts';
-import { type Dependency, describeCycle, inDependencyOrder } from '../graph.ts';
+import { type Dependency, describeCycle, inDependencyOrder, relatedTables } from '../graph.ts';
 import { takeoverAdvice } from '../ownership.ts';
 import { firstProtected } from '../protection.ts';
 import { defineMacros } from '../session-tables.ts';
 import { sourceTables } from '../sources.ts';
 import { LineError } from '../sql-file/errors.ts';
-import { type Names, type Reference, resolveReferences } from './references.ts';
+import { outlineOf } from './outline.ts';
+import { type Names, prepareReferences, type Reference, resolveReferences } from './references.ts';
 import { type Definition, faultAt, type Transform, type TransformGraphDeps } from './transform.ts';
-import { checkZone, inInstallationZone } from './zone.ts';
+import { checkZone, inInstallationZone, readZoneRecords } from './zone.ts';
 
 export type TransformNode = Definition & {
   /** Its edges, which lead through views. One that may not write its table is in the graph under its path. */
@@ -39,7 +40,7 @@ const throughViews = async ({ connection, views }: Names, reads: readonly string
   const names = new Set(reads);
   for (const name of names) {
     const view = views.find((each) => each.name === lower(name));
-    const inView = view ? (await parseStatement(connection, view.sql)).tables : [];
+    const inView = view ? (await outlineOf(connection, { sql: view.sql })).tables : [];
     for (const { namespace, table } of inView) names.add(lower(`${namespace}.${table}`));
   }
   return [...names];
@@ -67,6 +68,16 @@ const nodeOf = async (names: Names, definition: Definition, complete?: Complete)
   }
 };
 
+/** A node that is in the graph under its path, so that it has no edges and is never built. */
+const detached = (definition: Definition): TransformNode => {
+  const { table, path, pipeline } = definition;
+  const model = { table: path === table ? `${table} of ${pipeline}` : path, reads: [] };
+  return { ...definition, transform: undefined, model, references: [] };
+};
+
+const transformsOf = (definitions: readonly Definition[]): Transform[] =>
+  definitions.flatMap(({ transform }) => transform ?? []);
+
 const inOrder = (nodes: readonly TransformNode[], others: readonly Dependency[] = []): TransformNode[] =>
   inDependencyOrder(
     nodes,
@@ -81,6 +92,7 @@ export const orderTransforms = async (
   definitions: readonly Definition[],
 ): Promise<TransformNode[]> => {
   const names: Names = { connection, known: [], views: [], acceptsUnknown: 'all' };
+  await prepareReferences(connection, transformsOf(definitions));
   return inOrder(await Array.fromAsync(definitions, (definition) => nodeOf(names, definition)));
 };
 
@@ -91,6 +103,11 @@ export type GraphOptions = {
   readonly isOffline?: boolean | undefined;
   /** The tables that a plan has found to have lost their definition, besides those that workers have recorded. */
   readonly removed?: readonly string[] | undefined;
+  /**
+   * For a command about some tables: the graph is complete only for them, their downstream tables, and the upstream tables
+   * of both. The other nodes have no edges and no transform, and their stored tables are not read.
+   */
+  readonly focus?: ((definition: Definition) => boolean) | undefined;
 };
 
 /** Returns why a definition may not write its table, or undefined if it may. */
@@ -165,12 +182,27 @@ const refuseRemovedSources = (node: TransformNode, removed: readonly string[]): 
   return { ...node, fault };
 };
 
+/** Returns the lower-case names of the tables that `focus` needs. It goes by the SQL alone, so it may include too many. */
+const tablesInFocus = async (
+  names: Names,
+  definitions: readonly Definition[],
+  { focus, registered }: { focus: (definition: Definition) => boolean; registered: readonly Dependency[] },
+): Promise<Set<string>> => {
+  const unchecked = await Array.fromAsync(definitions, (definition) => nodeOf(names, definition));
+
+  return relatedTables(
+    [...unchecked.map(({ model }) => model), ...registered],
+    definitions.filter(focus).map(({ table }) => table),
+  );
+};
+
 /** Returns the definitions in dependency order. An invalid one has a `fault`, and does not affect the others. */
 export const transformGraph = async (
-  deps: TransformGraphDeps,
+  given: TransformGraphDeps,
   definitions: readonly Definition[],
   options: GraphOptions = {},
 ): Promise<TransformNode[]> => {
+  const deps = { ...given, lake: await freezeLake(given.lake) };
   const { lake, pool, session } = deps;
   const tables = (await listTables(lake)).map(formatTableName);
   const views = (await lake.catalog.views?.()) ?? [];
@@ -185,8 +217,17 @@ export const transformGraph = async (
   const awaited = registered.filter(({ table }) => tables.includes(table)).flatMap(({ reads }) => reads);
   const known = [...new Set([...tables, ...awaited, ...declared.keys(), ...defined.keys()])];
 
+  const names = { connection: session.connection, known, views };
+  await prepareReferences(session.connection, transformsOf(definitions));
+  const { focus } = options;
+  const inFocus =
+    focus && (await tablesInFocus({ ...names, acceptsUnknown: 'all' }, definitions, { focus, registered }));
+  const zones = await readZoneRecords(pool);
+
   const nodes = await Array.fromAsync(definitions, async (definition): Promise<TransformNode> => {
     const { table, path } = definition;
+    if (inFocus && !inFocus.has(lower(table))) return detached(definition);
+
     const taken = await whyTaken(deps, definition, {
       ...options,
       declared,
@@ -195,22 +236,13 @@ export const transformGraph = async (
     });
     if (taken !== undefined) {
       const fault = `${path}:1: cannot write to ${table}: ${taken}. Rename ${definition.pipeline ? 'it' : 'the file'}`;
-      return {
-        ...definition,
-        transform: undefined,
-        fault,
-        model: { table: path === table ? `${table} of ${definition.pipeline}` : path, reads: [] },
-        references: [],
-      };
+      return { ...detached(definition), fault };
     }
 
     const ofPipeline = options.declared ? 'dissimilar' : 'all';
     const acceptsUnknown = options.isOffline ? 'all' : definition.pipeline ? ofPipeline : undefined;
-    const names = { connection: session.connection, known, views, acceptsUnknown } as const;
-    return checkZone(
-      deps,
-      await nodeOf(names, definition, (transform, named) => completeIn(deps, transform, named)),
-    );
+    const complete: Complete = (transform, named) => completeIn(deps, transform, named);
+    return checkZone(deps, await nodeOf({ ...names, acceptsUnknown }, definition, complete), zones);
   });
 
   const { rows } = await pool.query<{ table_name: string }>(

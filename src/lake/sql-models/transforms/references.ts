@@ -4,14 +4,13 @@ import { nearest } from '../../../shared/edit-distance.ts';
 import { messageOf } from '../../../shared/errors.ts';
 import type { LakeView } from '../../iceberg/catalog.ts';
 import { heldNamespace } from '../../iceberg/governance.ts';
-import { parseStatement, type Statement } from '../../query/duckdb-statement.ts';
 import { QueryError } from '../../query/engine.ts';
 import { lower } from '../../query/parse-tree/node.ts';
 import { SqlSyntaxError } from '../../query/parse-tree/parser.ts';
 import { resolveTable } from '../../query/table-names.ts';
-import { readsClock } from '../clock.ts';
 import { LineError } from '../sql-file/errors.ts';
 import type { Query } from '../sql-file/sections.ts';
+import { type Mention, type Outline, type OutlinedQuery, outlineAhead, outlineOf } from './outline.ts';
 import type { Transform } from './transform.ts';
 
 export type Names = {
@@ -31,6 +30,23 @@ const jinjaHint =
 /** Schemas and catalogs of the DuckDB session: `main.events` is not a table of the lake. */
 const sessionSchemas = ['', 'main', 'temp', 'memory', 'system', 'information_schema', 'pg_catalog'];
 
+const toOutlined = ({ input }: Transform['model'], sql: string): OutlinedQuery => ({
+  sql,
+  localFiles: input !== undefined,
+});
+
+/** Makes `resolveReferences` cheaper for these transforms. */
+export const prepareReferences = (
+  connection: DuckDBConnection,
+  transforms: readonly Transform[],
+): Promise<void> =>
+  outlineAhead(
+    connection,
+    transforms.flatMap(({ model, query, tests, alerts }) =>
+      [query, ...tests, ...alerts].map(({ sql }) => toOutlined(model, sql)),
+    ),
+  );
+
 /**
  * A query over a named source may use any of DuckDB's table functions, or be in Trino's dialect. If the parser rejects it
  * for that, it returns undefined.
@@ -40,8 +56,8 @@ const parseQuery = (
   { connection }: Names,
   { model }: Transform,
   { sql, line }: Query,
-): Promise<Statement | undefined> =>
-  parseStatement(connection, sql, { localFiles: model.input !== undefined }).catch((error: unknown) => {
+): Promise<Outline | undefined> =>
+  outlineOf(connection, toOutlined(model, sql)).catch((error: unknown) => {
     if (!(error instanceof QueryError)) throw error;
 
     const isSyntax = error instanceof SqlSyntaxError;
@@ -53,8 +69,8 @@ const parseQuery = (
   });
 
 /** Returns the line number at `offset`, which DuckDB's parser counts in bytes, not characters. */
-const lineAt = (sql: string, offset: unknown): number =>
-  Buffer.from(sql).subarray(0, Number(offset)).toString().split('\n').length;
+const lineAt = (sql: string, offset: number): number =>
+  Buffer.from(sql).subarray(0, offset).toString().split('\n').length;
 
 const tableNamed = (
   { known, acceptsUnknown }: Names,
@@ -87,22 +103,22 @@ const readQuery = async (
   transform: Transform,
   query: Query,
 ): Promise<{ references: Reference[]; hasClock: boolean }> => {
-  const statement = await parseQuery(names, transform, query);
-  const isLocal = ({ namespace, table }: Statement['tables'][number]): boolean =>
+  const outline = await parseQuery(names, transform, query);
+  const isLocal = ({ namespace, table }: Mention): boolean =>
     transform.model.input
       ? sessionSchemas.includes(lower(namespace))
       : query !== transform.query && namespace === '' && lower(table) === 'result';
 
-  const references = (statement?.tables ?? [])
+  const references = (outline?.tables ?? [])
     .filter((name) => !isLocal(name))
     .map((name) => {
-      const at = lineAt(query.sql, name.node.query_location);
+      const at = lineAt(query.sql, name.offset);
       return { table: tableNamed(names, name, at), line: at };
     });
 
   const views = names.views.filter(({ name }) => references.some(({ table }) => table === name));
-  const inViews = await Array.fromAsync(views, (view) => parseStatement(names.connection, view.sql));
-  return { references, hasClock: [statement, ...inViews].some((each) => each && readsClock(each.tree)) };
+  const inViews = await Array.fromAsync(views, ({ sql }) => outlineOf(names.connection, { sql }));
+  return { references, hasClock: [outline, ...inViews].some((each) => each?.hasClock) };
 };
 
 const tablesOf = (references: readonly Reference[]): string[] => [

@@ -3,10 +3,16 @@ import { hash } from 'node:crypto';
 import { listRuns, type Run } from '../../../platform/jobs/runs.ts';
 import type { Db } from '../../../platform/postgres/pool.ts';
 import { wallClock } from '../../../shared/zones.ts';
+import { freezeLake } from '../../catalog/frozen.ts';
 import type { Lake } from '../../iceberg/table.ts';
 import { transformOwner } from '../../model-registry/model.ts';
 import { sourceWrittenOutside } from '../../model-registry/outside-writes.ts';
-import { builtHashes, readStaleness, staleModels } from '../../model-registry/staleness.ts';
+import {
+  type ModelRecord,
+  readModelRecords,
+  staleModels,
+  stalenessOf,
+} from '../../model-registry/staleness.ts';
 import { sourceTables } from '../sources.ts';
 import type { BindDeps, Definition, Transform } from './transform.ts';
 
@@ -26,24 +32,58 @@ const periodAt = ({ every, model }: Transform, at: Date): string =>
         .slice(0, every === 'day' ? 10 : 13)
     : '';
 
+type LastRun = Pick<Run, 'state' | 'startedAt'>;
+
+/** The records that tell whether some tables are up to date, by table. */
+export type BuildRecords = {
+  readonly models: ReadonlyMap<string, ModelRecord>;
+  readonly lastRuns: ReadonlyMap<string, LastRun>;
+};
+
+const readBuildRecords = async (db: Db, tables: readonly string[]): Promise<BuildRecords> => {
+  const models = await readModelRecords(db, tables);
+  const { rows } = await db.query<LastRun & { name: string }>(
+    `SELECT name, state, started_at AS "startedAt" FROM unnest($2::text[]) AS name,
+       LATERAL (SELECT state, started_at FROM runs WHERE kind = $1 AND subject = name ORDER BY seq DESC LIMIT 1) last`,
+    [transformOwner, tables],
+  );
+  return { models, lastRuns: new Map(rows.map((row) => [row.name, row])) };
+};
+
+type StateDeps = Deps & { readonly lake: Lake; readonly records?: BuildRecords };
+
+/**
+ * For a survey that changes nothing: returns dependencies with which `whyStale` judges these tables as of this moment,
+ * without a statement for each.
+ */
+export const withBuildRecords = async <Given extends StateDeps>(
+  deps: Given,
+  tables: readonly string[],
+): Promise<Given & { readonly records: BuildRecords }> => {
+  // The records come first, so that the lake has every snapshot that they name.
+  const records = await readBuildRecords(deps.pool, tables);
+  return { ...deps, records, lake: await freezeLake(deps.lake) };
+};
+
 /** Returns why a table must be refreshed, or undefined if it is up to date. */
 export const whyStale = async (
-  { lake, pool, clock }: Deps & { readonly lake: Lake },
+  { lake, pool, clock, records }: StateDeps,
   transform: Transform,
 ): Promise<string | undefined> => {
   const { model, every } = transform;
-  const built = (await builtHashes(pool, [model.table])).get(model.table);
-  if (built === undefined) return 'it has not been built yet';
-  if (built !== model.hash) return 'its definition changed';
+  const { models, lastRuns } = records ?? (await readBuildRecords(pool, [model.table]));
+  const record = models.get(model.table);
+  if (!record?.hash) return 'it has not been built yet';
+  if (record.hash !== model.hash) return 'its definition changed';
 
-  const stale = await readStaleness(pool, model);
+  const stale = stalenessOf(model, record);
   if (stale) return (stale.isRezoned ? stale.reason : stale.correction) ?? 'a source changed';
 
-  const written = await sourceWrittenOutside({ lake, pool }, model.table);
+  const written = await sourceWrittenOutside(lake, record);
   if (written !== undefined) return `another engine changed ${written}`;
 
   // Alerts are evaluated after the table's commit, so an interrupted run may not have evaluated them.
-  const last = await latestRun(pool, model.table);
+  const last = lastRuns.get(model.table);
   if (last && last.state !== 'done') return 'its last run did not finish';
 
   const period = last ? periodAt(transform, last.startedAt) : '';

@@ -4,7 +4,7 @@ import type { Db } from '../../../platform/postgres/pool.ts';
 import { recipeProperty } from '../../iceberg/governance.ts';
 import { findReadableTable } from '../../iceberg/unreadable.ts';
 import type { SqlModel } from '../../model-registry/model.ts';
-import { tablesBeforeZone, zoneChoice } from '../../zone.ts';
+import { zoneChoice } from '../../zone.ts';
 import type { Dependency } from '../graph.ts';
 import { modelUsesZone } from '../zone-use.ts';
 import type { Definition, TransformGraphDeps } from './transform.ts';
@@ -18,12 +18,23 @@ export const inInstallationZone = ({ lake }: TransformGraphDeps, model: SqlModel
   return { ...model, installationZone, zone: zone === 'UTC' ? undefined : zone };
 };
 
-const builtZone = async (db: Db, table: string): Promise<string | undefined> => {
-  const { rows } = await db.query<{ zone: string }>(
-    'SELECT zone FROM sql_models WHERE table_name = $1 AND hash IS NOT NULL',
-    [table],
+export type ZoneRecords = {
+  /** The zone of each model's last build. */
+  readonly built: ReadonlyMap<string, string>;
+  /** The tables that a release without an installation's zone created. */
+  readonly older: ReadonlySet<string>;
+};
+
+export const readZoneRecords = async (db: Db): Promise<ZoneRecords> => {
+  const built = await db.query<{ table: string; zone: string }>(
+    'SELECT table_name AS table, zone FROM sql_models WHERE hash IS NOT NULL',
   );
-  return rows[0]?.zone;
+  const older = await db.query<{ table: string }>('SELECT table_name AS table FROM tables_before_zone');
+
+  return {
+    built: new Map(built.rows.map(({ table, zone }) => [table, zone])),
+    older: new Set(older.rows.map(({ table }) => table)),
+  };
 };
 
 const recipeZones = z.object({
@@ -70,18 +81,19 @@ export const checkZone = async <
 >(
   deps: TransformGraphDeps,
   node: Node,
+  records: ZoneRecords,
 ): Promise<Node> => {
   const { table, transform } = node;
   const { zone } = deps.lake;
   if (!zone || transform?.model.installationZone === undefined) return node;
 
-  const built = await builtZone(deps.pool, table);
+  const built = records.built.get(table);
   if (built === zone.name) return node;
 
   const isOlder = async (): Promise<boolean> =>
     built === undefined
-      ? readsTimesAsUtc(deps, node.model.reads)
-      : built === 'UTC' && (await tablesBeforeZone(deps.pool, [table])).length > 0;
+      ? records.older.size > 0 && readsTimesAsUtc(deps, node.model.reads)
+      : built === 'UTC' && records.older.has(table);
   const isUndecided = !zone.isStated && (await isOlder());
   if (built === undefined && !isUndecided) return node;
 
