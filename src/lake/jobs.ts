@@ -17,6 +17,7 @@ export const maintenanceRun: WorkKind<z.output<typeof maintenanceInput>, RunWork
   docs: 'docs/data/lake.md',
   // No retries: the next scheduled run catches up.
   retry: { retryLimit: 0 },
+  warm: true,
   prepare: async ({ jobs }) => {
     await scheduleRun(jobs, maintenanceRun, { cron: '17 * * * *', input: { scope: 'metadata' } });
     await scheduleRun(jobs, maintenanceRun, { cron: '40 5 * * *', input: { scope: 'files' } });

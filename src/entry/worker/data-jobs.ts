@@ -35,7 +35,7 @@ export const openJobDeps = (
     env: withSandbox(env),
     home,
     afterJobs,
-    runLastro: openRunLastro({ home, stopping, killing }),
+    runLastro: openRunLastro({ home, stopping, killing, afterJobs }),
     serviceNow: configuredServiceNow(config),
     openLake: () => openConfiguredLake({ config, pool: db, clock }),
     folder: config.LASTRO_PIPELINES,

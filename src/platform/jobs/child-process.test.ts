@@ -45,6 +45,28 @@ it('a child process is reused with fresh pipeline definitions and environment, u
   expect(() => process.kill(second.pid, 0)).toThrow('ESRCH');
 });
 
+it('an idle process does not outlive the jobs', async () => {
+  const home = await mkdtemp(join(tmpdir(), 'lastro-idle-'));
+  onTestFinished(() => rm(home, { recursive: true, force: true }));
+  await writeFile(join(home, 'own.mjs'), definition.replace(/^import .*/, "const note = '';"));
+
+  const { signal } = new AbortController();
+  const afterJobs = new AsyncDisposableStack();
+  const runLastro = openRunLastro({ home, stopping: signal, afterJobs });
+  const { stdout } = await runLastro(['pipeline', 'list', '--json'], {
+    signal,
+    warm: true,
+    env: { LASTRO_PIPELINES: home },
+  });
+  const { pid } = JSON.parse((JSON.parse(stdout) as { about: string }[]).at(-1)?.about ?? '') as {
+    pid: number;
+  };
+  expect(process.kill(pid, 0)).toBe(true);
+
+  await afterJobs.disposeAsync();
+  expect(() => process.kill(pid, 0)).toThrow('ESRCH');
+});
+
 it('a command that does not stop is killed, and fails with the reason', async () => {
   const home = await mkdtemp(join(tmpdir(), 'lastro-hanging-'));
   const [stopping, killing] = [new AbortController(), new AbortController()];

@@ -1,5 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
+import { once } from 'node:events';
 import { Socket } from 'node:net';
 import { fileURLToPath } from 'node:url';
 import { messageOf } from '../../shared/errors.ts';
@@ -44,18 +45,22 @@ const idle = { processes: 2, ms: 6 * 60_000 };
 /**
  * Runs `lastro` commands in child processes, with this process's `LASTRO_HOME` and settings. If `signal` or
  * `stopping` aborts, the command is asked to stop at its next safe point. If `killing` aborts, it is killed, and fails
- * with that signal's reason.
+ * with that signal's reason. Disposing of `afterJobs` ends the idle processes, and waits for them.
  */
 export const openRunLastro = ({
   home,
   stopping,
   killing,
+  afterJobs,
 }: {
   home: string;
   stopping: AbortSignal;
   killing?: AbortSignal | undefined;
+  afterJobs?: Pick<AsyncDisposableStack, 'defer'>;
 }): RunLastro => {
   const pool = openIdlePool(stopping);
+  afterJobs?.defer(pool.close);
+
   return async (args, { signal: asked, origin, warm = false, env: added }) => {
     const signal = AbortSignal.any([asked, stopping]);
     const env = {
@@ -162,6 +167,14 @@ const openIdlePool = (stopping: AbortSignal) => {
       setReferenced(child, false);
       waiting.set(child, setTimeout(() => retire(child), idle.ms).unref());
       for (const oldest of [...waiting.keys()].slice(0, -idle.processes)) retire(oldest);
+    },
+    close: async (): Promise<void> => {
+      const alive = [...waiting.keys()].filter(({ connected }) => connected);
+      for (const child of alive) {
+        child.ref();
+        retire(child);
+      }
+      await Promise.all(alive.map((child) => once(child, 'exit')));
     },
   };
 };
