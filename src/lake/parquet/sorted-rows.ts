@@ -11,6 +11,8 @@ export type StagedRows = {
   readonly bytes: number;
   /** A SQL expression for one row's estimated in-memory size, in bytes. */
   readonly width: string;
+  /** An ORDER BY clause, if the rows have yet to be sorted as they are read. */
+  readonly orderBy?: string;
 };
 
 /**
@@ -49,6 +51,9 @@ export const stageRows = async (
 /** An expression, and how it is ordered: `asc NULLS FIRST`. */
 export type SortKey = { readonly sql: string; readonly direction: string };
 
+export const orderBySql = (order: readonly SortKey[]): string =>
+  order.length === 0 ? '' : `ORDER BY ${order.map(({ sql, direction }) => `${sql} ${direction}`).join(', ')}`;
+
 /**
  * Copies the rows into a new table whose `rowid` follows `order`. DuckDB can run out of memory when it sorts
  * wide rows on disk, so only the sort keys are sorted as a whole. The sorted keys divide the rows into pieces
@@ -65,7 +70,7 @@ export const sortRows = async (
   const [table, places] = [tableName('sorted'), tableName('places')];
   held.defer(async () => void (await connection.run(`DROP TABLE IF EXISTS ${table}`)));
 
-  const orderBy = `ORDER BY ${order.map(({ sql, direction }) => `${sql} ${direction}`).join(', ')}`;
+  const orderBy = orderBySql(order);
   if (staged.bytes <= pieceBytes) {
     await connection.run(`CREATE TABLE ${table} AS SELECT * FROM ${staged.table} ${orderBy}`);
   } else {

@@ -19,7 +19,7 @@ import { childrenOf, type Field, fieldsById, fixedOf } from '../iceberg/schema/s
 import type { Table } from '../iceberg/table.ts';
 import { parseValue } from '../iceberg/values.ts';
 import { registerBucket } from './bucket-function.ts';
-import { type SortKey, type StagedRows, sortRows, stageRows } from './sorted-rows.ts';
+import { orderBySql, type SortKey, type StagedRows, sortRows, stageRows } from './sorted-rows.ts';
 import { parquetStats } from './statistics.ts';
 
 export type WriterDeps = { readonly lake: { readonly store: Store }; readonly session: DuckSession };
@@ -131,9 +131,13 @@ export const writeDataFiles = async (
     ...columns.map((_, at) => ({ sql: quoteName(keyName(at)), direction: 'asc' })),
     ...sortSql(table),
   ];
+  const maxFileBytes = options.targetFileBytes ?? targetFileBytes(table);
+  const isOneSmallFile = columns.length === 0 && staged.bytes <= Math.min(smallBytes(session), maxFileBytes);
   // Sort a sixth of the memory limit at a time: a sort needs about three times its input, and DuckDB also
   // keeps as many of the staged rows in memory as fit.
-  const sorted = await sortRows(connection, staged, order, { pieceBytes: session.memoryBytes / 6, held });
+  const sorted = isOneSmallFile
+    ? { ...staged, orderBy: orderBySql(order) }
+    : await sortRows(connection, staged, order, { pieceBytes: session.memoryBytes / 6, held });
 
   const partitions = await partitionRanges(connection, sorted, columns);
   const idle = [connection];
@@ -148,9 +152,11 @@ export const writeDataFiles = async (
   return files.flat();
 };
 
+const smallBytes = ({ memoryBytes }: DuckSession): number => Math.min(maxRowGroupBytes, memoryBytes / 24);
+
 /** DuckDB writes a small partition on one thread, so up to three are written at once if they fit in memory. */
-const concurrentWrites = ({ memoryBytes }: DuckSession, partitions: readonly Partition[]): number =>
-  partitions.every(({ bytes }) => bytes <= Math.min(maxRowGroupBytes, memoryBytes / 24)) ? 3 : 1;
+const concurrentWrites = (session: DuckSession, partitions: readonly Partition[]): number =>
+  partitions.every(({ bytes }) => bytes <= smallBytes(session)) ? 3 : 1;
 
 const keyName = (at: number): string => `__lastro_partition_${at}`;
 
@@ -293,7 +299,7 @@ const writePartition = async (
   const copy = async (from: number, to: number): Promise<string> => {
     const local = join(folder, `${randomUUID()}.parquet`);
     await connection.run(
-      `COPY (SELECT ${columns.join(', ')} FROM ${sorted.table} WHERE rowid >= ${first + from} AND rowid < ${first + to})
+      `COPY (SELECT ${columns.join(', ')} FROM ${sorted.table} WHERE rowid >= ${first + from} AND rowid < ${first + to} ${sorted.orderBy ?? ''})
        TO ${quoteText(local)} (${copyOptions(table, { ...options, rowGroupSize })}, PRESERVE_ORDER true)`,
     );
     return local;

@@ -137,6 +137,7 @@ export const checkResult = async (
   if (model.key.length > 0) await checkKey(model, result, scope);
   await runTests(model, result, scope);
   if (part) await checkPartitions(model, result, part);
+  if (result.count !== undefined) return result.count;
 
   const [counted] = await result.rows(`SELECT count(*) AS n FROM ${result.relation}`);
   return Number(counted?.['n']);

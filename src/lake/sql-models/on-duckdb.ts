@@ -121,8 +121,8 @@ export const runOnDuckDb = async (
       sql = restricted(await showInputs(deps, model, part?.groups ?? null, { held, narrow: part?.narrow }));
     }
     const { columns, select } = await inLakeTypes(deps, model, sql);
-    await inTimeZone(connection, model.zone, () =>
-      connection.run(`CREATE OR REPLACE TABLE result AS ${select}`),
+    const [created] = await inTimeZone(connection, model.zone, () =>
+      allRows(connection, `CREATE OR REPLACE TABLE result AS ${select}`),
     );
     held.defer(async () => void (await connection.run('DROP TABLE IF EXISTS result')));
     if (part?.narrow && testsMayReadSources(model)) await showInputs(deps, model, null, { held });
@@ -130,6 +130,7 @@ export const runOnDuckDb = async (
     const kept = held.move();
     return {
       columns,
+      count: Number(created?.['Count']),
       relation: 'result',
       rows: async (query, reads = []) => {
         const shown = await showListedTables(deps, { sql: query, zone: model.zone, reads }, { held: kept });

@@ -38,6 +38,8 @@ export type Part = {
 /** A model's result, held on the engine that computed it until disposal. */
 export type ModelResult = AsyncDisposable & {
   readonly columns: readonly ModelColumn[];
+  /** The number of rows, if the engine reported it. */
+  readonly count?: number;
   /** The model's tests as this engine must get them. Default: as they are written. */
   readonly tests?: SqlModel['tests'];
   /** The relation that holds the result, for use in queries passed to `rows`. */

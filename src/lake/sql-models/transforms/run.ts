@@ -98,11 +98,14 @@ const finishWithAlerts = async (
   return error;
 };
 
+/** `isFinished`: the commit has also ended the run. */
+type Built = { readonly refreshed: Refreshed; readonly isFinished: boolean };
+
 const build = async (
   deps: TransformDeps,
   { transform }: Valid,
   { run, stale, rebuild }: { run: LeasedRun; stale: Staleness; rebuild: boolean },
-): Promise<Refreshed> => {
+): Promise<Built> => {
   const { runId, fence, signal, note } = run;
   const { model, alerts, explain } = transform;
   const begun = performance.now();
@@ -114,12 +117,13 @@ const build = async (
   const built = (await builtHashes(deps.pool, [model.table])).get(model.table);
   const defined = { ...model, isRedefined: rebuild || (built !== undefined && isRedefined(model, built)) };
   const feedback = transform.feedback ? deps.openFeedback?.(deps, transform, runId) : undefined;
+  let isFinished = false;
   const inCommit = async (tx: Tx, { rows }: Refreshed): Promise<void> => {
     const counts = { records: rows, seconds: Math.round(performance.now() - begun) / 1000 };
     await feedback?.queue(tx);
     // If no alert follows, a kill after the commit leaves nothing to repeat.
-    const isLastStep = alerts.length === 0 && (await firingAlerts(tx, model.table)).length === 0;
-    await (isLastStep ? run.finish(tx, { counts }) : recordCounts(tx, runId, counts));
+    isFinished = alerts.length === 0 && (await firingAlerts(tx, model.table)).length === 0;
+    await (isFinished ? run.finish(tx, { counts }) : recordCounts(tx, runId, counts));
     await deps.atCommit?.('in-transaction');
   };
 
@@ -133,7 +137,7 @@ const build = async (
   if (refreshed.partitions) note(describePartitions(refreshed.partitions));
 
   await deps.atCommit?.('after');
-  return refreshed;
+  return { refreshed, isFinished };
 };
 
 /** Returns the error of a table's last run, if that run tried the same SQL on the same sources. */
@@ -161,10 +165,9 @@ const refreshTransform = async (
   if (node.wait !== undefined)
     return isStale ? { state: 'waiting', rows: 0, waitingFor: [node.wait] } : current;
 
-  const isMarked = (await readStaleness(pool, model)) !== undefined;
   const failure = mayRepeat ? null : await knownFailure(deps, node);
   // If only an alert query failed, the table is up to date, so its downstream tables can still be built.
-  if (failure && !isMarked) return { ...current, error: failure };
+  if (failure && !(await readStaleness(pool, model))) return { ...current, error: failure };
   if (failure) throw new ExpectedError(failure, 1);
 
   // Trino may read tables outside the lake, which would be awaited for ever.
@@ -179,18 +182,21 @@ const refreshTransform = async (
   return whenFree<Outcome>(runLeaseFor({ pool, signal }, transformOwner, table), async (held) => {
     await registerModel(pool, model, sources);
     // A commit to a source marks the table as stale, but a new day, an interrupted run or another engine does not.
-    if (!(await readStaleness(pool, model)) && (await whyStale(deps, transform)))
+    let marks = await readStaleness(pool, model);
+    if (!marks && (await whyStale(deps, transform))) {
       await requestRefresh(pool, table);
+      marks = await readStaleness(pool, model);
+    }
 
-    const marks = await readStaleness(pool, model);
     const stale = rebuild
       ? { groups: null, versions: marks?.versions ?? [], reason: 'a rebuild was requested' }
       : marks;
     if (!stale && !(await areAlertsDue(deps, transform))) return current;
 
     return trackRun({ ...deps, ...held }, await recordOf(deps, node), async (run) => {
-      const refreshed = stale ? await build(deps, node, { run, stale, rebuild }) : current;
-      return { ...refreshed, error: await finishWithAlerts(deps, node, run), runId: run.runId };
+      const built = stale && (await build(deps, node, { run, stale, rebuild }));
+      const error = built?.isFinished ? undefined : await finishWithAlerts(deps, node, run);
+      return { ...(built?.refreshed ?? current), error, runId: run.runId };
     });
   });
 };
