@@ -1,5 +1,6 @@
 import { hash } from 'node:crypto';
-import { readdir, readFile } from 'node:fs/promises';
+import { readFileSync } from 'node:fs';
+import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type pg from 'pg';
@@ -41,7 +42,8 @@ export const readMigrations = async (folder: string = migrationsFolder): Promise
       throw new Error(
         `migration ${name}: expected the number ${migrations.length + 1} after ${migrations.at(-1)?.name ?? 'nothing'}`,
       );
-    const sql = await readFile(join(folder, name), 'utf8');
+    // Every command reads these files, and the thread pool would cost ten times as much.
+    const sql = readFileSync(join(folder, name), 'utf8');
     // Normalise line endings, so that a CRLF checkout has the same checksum.
     const checksum = hash('sha256', sql.replaceAll('\r\n', '\n'));
     migrations.push({ number, name, sql, checksum });
