@@ -1,4 +1,5 @@
-import { basename, join, resolve } from 'node:path';
+import { basename, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import {
   type BrokenFile,
   type Declared,
@@ -28,7 +29,7 @@ export type PipelineFiles = { readonly folder: string | undefined; readonly home
 
 export type Catalogue = { readonly listed: readonly Listed[]; readonly broken: readonly BrokenFile[] };
 
-const builtIn = join(import.meta.dirname, 'sources');
+const builtIn = fileURLToPath(new URL('./sources', import.meta.url));
 
 /**
  * Loads the built-in pipelines of `sources/` and the user's own files. A file's default export is a

@@ -1,5 +1,5 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
+import { parseDocument } from 'yaml';
 import type { z } from 'zod';
 import { messageOf } from '../shared/errors.ts';
 import { ExpectedError } from './errors.ts';
@@ -7,10 +7,8 @@ import { decodeText } from './io/text-file.ts';
 import { isOverflow, withinYamlDepth, YamlTooDeepError } from './yaml-nesting.ts';
 
 const readYaml = (text: string): unknown => {
-  // Loaded on first use: most commands read no YAML, and its 72 modules add to their start-up time.
-  const yaml = createRequire(import.meta.url)('yaml') as typeof import('yaml');
   // The parser's own errors and warnings quote the text, which may be a secret that starts with `*`, `!` or `|`.
-  const document = yaml.parseDocument(text, { merge: true });
+  const document = parseDocument(text, { merge: true });
   if (document.errors.some(isOverflow)) throw new YamlTooDeepError();
 
   const [fault] = [

@@ -31,8 +31,13 @@ describe('the tarball', () => {
       ]),
     );
     expect(files.filter((path) => /^(src|test|bench)\/|\.test\.[jt]s$/.test(path))).toEqual([]);
-    // Users must be able to patch the library that verifies tokens.
-    expect(files.filter((path) => path.startsWith('dist/vendor/jose'))).toEqual([]);
+  });
+
+  it('lists the bundled libraries, and leaves out those that users must be able to patch', async () => {
+    const licenses = await run(folder, ['tar', 'xzOf', await tarball(), 'package/dist/LICENSES.txt']);
+
+    expect(licenses).toMatch(/^zod \d/m);
+    expect(licenses).not.toMatch(/^(jose|pg|fastify|undici) \d/m);
   });
 });
 

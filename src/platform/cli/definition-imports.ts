@@ -4,7 +4,7 @@ import { extname } from 'node:path';
 const library = new URL('../../library/', import.meta.url);
 
 /** The extension of Lastro's own modules: `.ts` in a source checkout, `.js` in the published package. */
-const extension = extname(import.meta.filename);
+const extension = extname(import.meta.url);
 
 const folders = new Set<string>();
 

@@ -1,5 +1,6 @@
 import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { parse } from 'yaml';
 import { z } from 'zod';
 
@@ -118,7 +119,7 @@ let activities: Activity[] | undefined;
  * files rather than code, so that any layer can read them.
  */
 export const readCatalogue = (): readonly Activity[] => {
-  const root = join(import.meta.dirname, '..', '..');
+  const root = fileURLToPath(new URL('../..', import.meta.url));
   activities ??= globSync('*/personal-data.yaml', { cwd: root })
     .sort()
     .flatMap((file) => z.array(activitySchema).parse(parse(readFileSync(join(root, file), 'utf8'))));
