@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
-import { orderQueues } from '../../src/orders/jobs.ts';
-import { reportQueues } from '../../src/reports/jobs.ts';
+import { orderQueues } from '../../src/orders/queues.ts';
+import { reportQueues } from '../../src/reports/queues.ts';
 import { isCatchingUp } from '../src/pages/flows/flow-words.ts';
 import { alertSummary, queueName } from '../src/pages/operations/operation-words.ts';
 

@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { type Desk, eventually, openDesk, orderOf } from '../../test/services/builders/desk.ts';
-import { notificationQueue } from '../orders/lifecycle/notification-queue.ts';
+import { notificationQueue } from '../orders/queues.ts';
 import { deadLetterOf } from '../platform/jobs/queue.ts';
 import { runOrigin, runUnderLease } from '../platform/jobs/runs.ts';
 import { transaction } from '../platform/postgres/pool.ts';

@@ -4,7 +4,7 @@ import { visibleAreas } from '../platform/http/auth.ts';
 import { createOnce } from '../platform/http/create-once.ts';
 import { operationsOf } from '../platform/http/operation.ts';
 import { checkedCursor } from '../platform/http/problem.ts';
-import { principalOf, type Routes } from '../platform/http/server.ts';
+import { principalOf, type Routes } from '../platform/http/routes.ts';
 import { storableText } from '../platform/http/text-schema.ts';
 import { undoAction } from './actions/run.ts';
 import { alertmanagerSchema, ingestAlertmanager } from './alertmanager.ts';

@@ -1,5 +1,5 @@
 import { operationsOf } from '../platform/http/operation.ts';
-import { principalOf, type Routes } from '../platform/http/server.ts';
+import { principalOf, type Routes } from '../platform/http/routes.ts';
 import { dayInBrazil } from '../shared/brazil-time.ts';
 import type { ConsorcioDatabase } from './database/database.ts';
 import {

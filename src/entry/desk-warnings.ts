@@ -1,8 +1,9 @@
-/** The desk's part of the warnings about definitions. It is wired here, because the data folders do not import the desk's. */
+/**
+ * The desk's part of the warnings about definitions. It is wired here, because the data folders do not import the desk's.
+ * Every pass asks for these warnings, so the desk's modules are imported only if there is something to check.
+ */
 
 import { mappingWarnings, readMapping } from '../archive/archive.ts';
-import { servesAlone } from '../mandates/mandates.ts';
-import { adapterWarnings, partnerConnectionWarnings } from '../partners/partners.ts';
 import type { WarningSource } from '../plans/plans.ts';
 import type { DefinitionWarning } from '../platform/cli/definition-warnings.ts';
 import type { Config } from '../platform/config.ts';
@@ -20,8 +21,17 @@ const inConnections = (
   return notices.map((notice) => ({ file, notice }));
 };
 
-const connectionFields: WarningSource = ({ config }) =>
-  inConnections(config, [...connectionWarnings(connectionsOf(config)), ...partnerConnectionWarnings(config)]);
+const connectionFields: WarningSource = async ({ config }) => {
+  if (config.LASTRO_CONNECTIONS === undefined) {
+    return [];
+  }
+
+  const { partnerConnectionWarnings } = await import('../partners/partners.ts');
+  return inConnections(config, [
+    ...connectionWarnings(connectionsOf(config)),
+    ...partnerConnectionWarnings(config),
+  ]);
+};
 
 const settingReplacedNotice = defineNotice({
   code: 'entry.setting_replaced',
@@ -65,6 +75,7 @@ const webhookAreas: WarningSource = async ({ config, stored }) => {
      UNION SELECT chave COLLATE "default", true FROM mandatos WHERE tipo = 'areas' ORDER BY 1`,
   );
   const known = rows.map(({ id }) => id);
+  const { servesAlone } = await import('../mandates/mandates.ts');
   const knowsAll = servesAlone(config, 'parameters') && rows.some(({ isStored }) => isStored);
 
   const notices = listed.flatMap(({ name, area }) => {
@@ -85,10 +96,13 @@ const mappingKeys: WarningSource = async ({ config: { LASTRO_ORDERS_MAPPING: fil
   return warnings.map((notice) => ({ file, notice }));
 };
 
+const adapters: WarningSource = async ({ config }) =>
+  (await import('../partners/partners.ts')).adapterWarnings(config);
+
 /** A data worker runs no adapter, and lacks the settings that say who has the areas. */
 export const deskWarnings = ({ WORKER_ROLE: role }: Config): WarningSource[] => [
   connectionFields,
   replacedSettings,
   mappingKeys,
-  ...(role === 'data' ? [] : [webhookAreas, ({ config }: { config: Config }) => adapterWarnings(config)]),
+  ...(role === 'data' ? [] : [webhookAreas, adapters]),
 ];

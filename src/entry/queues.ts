@@ -1,13 +1,13 @@
 import { alertQueues } from '../alerts/jobs.ts';
 import { archiveRun } from '../archive/jobs.ts';
 import { consolidateAssist, consolidateRun } from '../consolidate/jobs.ts';
-import { insightQueues } from '../insights/jobs.ts';
+import { insightQueues } from '../insights/queues.ts';
 import { catalogChore, maintenanceRun } from '../lake/jobs.ts';
 import { loadRun } from '../load/jobs.ts';
-import { mandateRetentionQueue, workListQueue } from '../mandates/jobs.ts';
+import { mandateRetentionQueue, workListQueue } from '../mandates/queues.ts';
 import { migrateRun } from '../migrate/jobs.ts';
 import { decisionRetentionQueue, monitorRun, trainRun } from '../models/jobs.ts';
-import { orderQueues } from '../orders/jobs.ts';
+import { orderQueues } from '../orders/queues.ts';
 import {
   checksRun,
   type PipelineWorkDeps,
@@ -23,7 +23,7 @@ import { mailQueues } from '../platform/messaging/mail-worker.ts';
 import { auditCheckQueue } from '../platform/security/audit-check.ts';
 import { publishRun } from '../publish/jobs.ts';
 import { backupRun, drillRun } from '../recovery/jobs.ts';
-import { reportQueues, retryReport } from '../reports/jobs.ts';
+import { reportQueues, retryReport } from '../reports/queues.ts';
 import { tableRetentionRun } from '../tables/jobs.ts';
 import { transformRun } from '../transforms/jobs.ts';
 import { definitionsChore } from '../transforms/transforms.ts';

@@ -53,6 +53,12 @@ it.each([
     maxOwn: 115,
     needs: ['zod', '@duckdb/node-api'],
   },
+  {
+    args: ['plan'],
+    prints: /no definitions/,
+    maxOwn: 1_200,
+    needs: ['zod', 'pg', 'jose', '@duckdb/node-api'],
+  },
 ])(
   "at start-up, `lastro $args.0` imports at most $maxOwn of Lastro's modules, and no large library that it does not need",
   (command) => {

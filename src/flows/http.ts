@@ -6,7 +6,7 @@ import type { Config } from '../platform/config.ts';
 import { isForEveryArea } from '../platform/http/every-area.ts';
 import { operationsOf } from '../platform/http/operation.ts';
 import { checkedCursor, Problem } from '../platform/http/problem.ts';
-import { principalOf, type Routes } from '../platform/http/server.ts';
+import { principalOf, type Routes } from '../platform/http/routes.ts';
 import { findRun, listRuns } from '../platform/jobs/runs.ts';
 import { type AccessDeps, type FlowKey, maySee } from './access.ts';
 import { visibleDiagram } from './diagram/visible-diagram.ts';

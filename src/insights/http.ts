@@ -1,7 +1,7 @@
 import type { Pool } from 'pg';
 import { z } from 'zod';
 import { operationsOf } from '../platform/http/operation.ts';
-import { principalOf, type Routes } from '../platform/http/server.ts';
+import { principalOf, type Routes } from '../platform/http/routes.ts';
 import type { Db } from '../platform/postgres/pool.ts';
 import { adoptionFigures, orderFigures, partnerFigures, stageFigures } from './figures/figures.ts';
 import { type Period, periodOf } from './figures/period.ts';

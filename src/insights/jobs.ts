@@ -2,26 +2,12 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Pool } from 'pg';
 import { type ConfiguredLake, openFileCache, TableConflictError } from '../lake/lake.ts';
-import type { Jobs, Queue } from '../platform/jobs/jobs.ts';
+import type { Jobs } from '../platform/jobs/jobs.ts';
 import type { Log } from '../platform/log.ts';
 import type { Metrics } from '../platform/metrics.ts';
 import { type GaugeDeps, queriedGauge } from '../platform/postgres/queried-gauge.ts';
 import { type ExportDeskDeps, exportDeskChanges, hasPendingChanges } from './export/export-desk.ts';
-
-/**
- * Each job exports the desk's tables to the lake for about a minute. It is not retried, since the next job
- * continues its work.
- */
-const exportQueue: Queue<object> = {
-  name: 'lake-export',
-  role: 'desk',
-  retryLimit: 0,
-  retryDelaySeconds: 1,
-  retryDelayMaxSeconds: 1,
-  expireInSeconds: 600,
-};
-
-export const insightQueues: readonly Queue<object>[] = [exportQueue];
+import { exportQueue } from './queues.ts';
 
 /**
  * How long one job polls for changes, and at what interval. A separate job every few seconds would only fill

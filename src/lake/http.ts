@@ -6,7 +6,7 @@ import type { Config } from '../platform/config.ts';
 import { createOnce } from '../platform/http/create-once.ts';
 import { operationsOf } from '../platform/http/operation.ts';
 import { Problem } from '../platform/http/problem.ts';
-import { principalOf, type Routes, whileConnected } from '../platform/http/server.ts';
+import { principalOf, type Routes, whileConnected } from '../platform/http/routes.ts';
 import { openEngine } from './engines/open-engine.ts';
 import {
   accessListSchema,

@@ -3,7 +3,7 @@ import type { Pool } from 'pg';
 import { z } from 'zod';
 import { problemOf } from '../platform/http/errors.ts';
 import { Problem, problemTypes } from '../platform/http/problem.ts';
-import { principalOf, type Routes } from '../platform/http/server.ts';
+import { principalOf, type Routes } from '../platform/http/routes.ts';
 import { isLakeTable, isTableName, parseTableName, type TableName } from './iceberg/catalog.ts';
 import { currentSchema, formatMetadata } from './iceberg/metadata.ts';
 import type { Policies } from './iceberg/policy-schema.ts';

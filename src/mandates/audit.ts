@@ -1,6 +1,6 @@
 import type { FastifyRequest } from 'fastify';
 import type { Pool } from 'pg';
-import { principalOf } from '../platform/http/server.ts';
+import { principalOf } from '../platform/http/routes.ts';
 import { type Db, transaction } from '../platform/postgres/pool.ts';
 import { recordAudit } from '../platform/security/audit.ts';
 

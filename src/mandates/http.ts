@@ -5,7 +5,7 @@ import type { App } from '../platform/http/app.ts';
 import { callerKey, hasScope, type Principal, visibleAreas } from '../platform/http/auth.ts';
 import { operationsOf } from '../platform/http/operation.ts';
 import { Problem } from '../platform/http/problem.ts';
-import { principalOf, type Routes } from '../platform/http/server.ts';
+import { principalOf, type Routes } from '../platform/http/routes.ts';
 import { storableText } from '../platform/http/text-schema.ts';
 import { knownPersonIdKeys } from '../platform/security/installation-secrets.ts';
 import type { Store } from '../platform/store/store.ts';

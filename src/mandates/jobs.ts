@@ -1,5 +1,5 @@
 import type { Pool } from 'pg';
-import type { Jobs, Queue } from '../platform/jobs/jobs.ts';
+import type { Jobs } from '../platform/jobs/jobs.ts';
 import { awaitsReconciliation } from '../platform/journal/state.ts';
 import type { Log } from '../platform/log.ts';
 import { batch, removeBatches } from '../platform/postgres/batches.ts';
@@ -10,31 +10,11 @@ import { removeOldDrafts } from './changes/saved-drafts.ts';
 import { hasDoubtByHistory } from './doubts/stored-doubts.ts';
 import { isPartyHeldSql, isVersionHeldSql } from './erasure/held-versions.ts';
 import { openBudget } from './model/acts.ts';
+import { mandateRetentionQueue, workListQueue } from './queues.ts';
 import { objectKey } from './store/documents.ts';
 import { lockMandates } from './store/records.ts';
 import { analyseCompanies } from './worklist/analyse-companies.ts';
 import { planWeeklyMail } from './worklist/subscriptions.ts';
-
-/** Queue of the hourly retention job. A failed job is not retried, because it runs again the next hour. */
-export const mandateRetentionQueue: Queue<object> = {
-  name: 'mandate-retention',
-  role: 'desk',
-  retryLimit: 0,
-  retryDelaySeconds: 1,
-  retryDelayMaxSeconds: 1,
-  expireInSeconds: 3_000,
-};
-
-/**
- * Queue of the job that updates the work list (what is about to lapse in all companies' mandates) and
- * schedules its weekly e-mail. It runs again each minute.
- */
-export const workListQueue: Queue<object> = {
-  ...mandateRetentionQueue,
-  name: 'mandate-work-list',
-  role: 'desk',
-  expireInSeconds: 300,
-};
 
 /**
  * Time budget for analysing mandates in one run of the work list job. It is short enough that the last

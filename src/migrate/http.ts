@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { operationsOf } from '../platform/http/operation.ts';
 import { Problem } from '../platform/http/problem.ts';
-import type { Routes } from '../platform/http/server.ts';
+import type { Routes } from '../platform/http/routes.ts';
 import type { Db } from '../platform/postgres/pool.ts';
 import { certificateIn } from './state/certificate.ts';
 import {

@@ -4,7 +4,7 @@ import { openOnce } from '../platform/concurrency.ts';
 import type { Config } from '../platform/config.ts';
 import { type Principal, requirePerson } from '../platform/http/auth.ts';
 import { Problem } from '../platform/http/problem.ts';
-import { principalOf, type Routes } from '../platform/http/server.ts';
+import { principalOf, type Routes } from '../platform/http/routes.ts';
 import type { Log } from '../platform/log.ts';
 import type { Metrics } from '../platform/metrics.ts';
 import { type Db, type Tx, transaction } from '../platform/postgres/pool.ts';

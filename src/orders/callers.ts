@@ -1,6 +1,6 @@
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { callerKey, type Principal } from '../platform/http/auth.ts';
-import { principalOf, whileConnected } from '../platform/http/server.ts';
+import { principalOf, whileConnected } from '../platform/http/routes.ts';
 import type { Decisions, DecisionToExplain, Explained, Language } from '../quorum/quorum.ts';
 import type { Actor } from './model.ts';
 

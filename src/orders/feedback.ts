@@ -3,7 +3,7 @@ import { z } from 'zod';
 import { requireEveryArea } from '../platform/http/auth.ts';
 import { createOnce } from '../platform/http/create-once.ts';
 import { operationsOf } from '../platform/http/operation.ts';
-import { principalOf, type Routes } from '../platform/http/server.ts';
+import { principalOf, type Routes } from '../platform/http/routes.ts';
 import { storableText } from '../platform/http/text-schema.ts';
 import { newId } from '../shared/ids.ts';
 import { maskText } from '../shared/mask.ts';

@@ -1,6 +1,6 @@
 import type { Pool } from 'pg';
 import type { Partners } from '../partners/partners.ts';
-import type { Jobs, Queue } from '../platform/jobs/jobs.ts';
+import type { Jobs } from '../platform/jobs/jobs.ts';
 import { ensureEpoch } from '../platform/journal/epochs.ts';
 import { awaitsReconciliation } from '../platform/journal/state.ts';
 import type { Log } from '../platform/log.ts';
@@ -12,7 +12,7 @@ import type { Store } from '../platform/store/store.ts';
 import { newId } from '../shared/ids.ts';
 import { retryOrders } from './assembly/assembly.ts';
 import type { OrderHead } from './judge/change.ts';
-import { notificationQueue } from './lifecycle/notification-queue.ts';
+import { notificationQueue } from './queues.ts';
 import { dueOrders, expiredAmongSql, type RetentionTarget, refreshSourcePeriods } from './retention.ts';
 import { recallOrder } from './store/archived.ts';
 import { announceOutdated, expireOverdue } from './store/deadlines.ts';
@@ -20,19 +20,6 @@ import { deleteExpiredEvidence, removeOrders } from './store/expired.ts';
 import type { OrderAttempt } from './store/orders.ts';
 import { headColumns } from './store/signing.ts';
 import { applyEvent } from './store/write-change.ts';
-
-const once = { retryLimit: 0, retryDelaySeconds: 1, retryDelayMaxSeconds: 1, expireInSeconds: 3_000 };
-
-/**
- * Queue for time-critical housekeeping: deadlines and the audit seal. Concurrent runs are safe, because each
- * locks the rows that it processes.
- */
-export const housekeepingQueue: Queue<object> = { ...once, name: 'housekeeping', role: 'desk' };
-export const housekeepingCron = '* * * * *';
-
-/** Queue for the slower job that deletes data past its retention period. */
-export const retentionQueue: Queue<object> = { ...once, name: 'retention', role: 'desk' };
-export const retentionCron = '17 * * * *';
 
 export type HousekeepingDeps = {
   db: Pool;

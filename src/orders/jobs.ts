@@ -1,43 +1,30 @@
 import type { Partners } from '../partners/partners.ts';
 import { watchBacklog } from '../platform/jobs/backlog.ts';
-import type { Jobs, Queue } from '../platform/jobs/jobs.ts';
+import type { Jobs } from '../platform/jobs/jobs.ts';
 import { type DeliveryDeps, deliver } from '../platform/messaging/delivery.ts';
 import { deliveryQueue } from '../platform/messaging/outbox.ts';
 import type { Metrics } from '../platform/metrics.ts';
-import { arrivalsCron, arrivalsQueue, pollArrivals } from './assembly/arrivals.ts';
-import { type AssemblyDeps, assemble, assemblyQueue, largeAssemblyQueue } from './assembly/assembly.ts';
+import { pollArrivals } from './assembly/arrivals.ts';
+import { type AssemblyDeps, assemble } from './assembly/assembly.ts';
 import type { NotificationDeps } from './assembly/notification.ts';
 import { watchChanges } from './changes/follow.ts';
-import {
-  type HousekeepingDeps,
-  housekeepingCron,
-  housekeepingQueue,
-  removeExpired,
-  retentionCron,
-  retentionQueue,
-  runHousekeeping,
-} from './housekeeping.ts';
-import { notificationQueue } from './lifecycle/notification-queue.ts';
+import { type HousekeepingDeps, removeExpired, runHousekeeping } from './housekeeping.ts';
 import { watchOrders } from './order-metrics.ts';
 import {
-  type RevocationDeps,
-  retryRevocationChecks,
-  revocationCron,
-  revocationQueue,
-} from './signed-document/revocation-retry.ts';
-import { runNotificationJob } from './signing/notify.ts';
-
-/** All queues of the orders module. Every process that enqueues or consumes their jobs declares them. */
-export const orderQueues: readonly Queue<object>[] = [
+  arrivalsCron,
+  arrivalsQueue,
   assemblyQueue,
+  housekeepingCron,
+  housekeepingQueue,
   largeAssemblyQueue,
   notificationQueue,
-  arrivalsQueue,
-  revocationQueue,
-  deliveryQueue,
-  housekeepingQueue,
+  retentionCron,
   retentionQueue,
-];
+  revocationCron,
+  revocationQueue,
+} from './queues.ts';
+import { type RevocationDeps, retryRevocationChecks } from './signed-document/revocation-retry.ts';
+import { runNotificationJob } from './signing/notify.ts';
 
 export type OrderWorkDeps = Omit<AssemblyDeps, 'jobs'> &
   Omit<NotificationDeps, 'reached'> & { partners: Pick<Partners, 'arrivals' | 'parameters'> } & Omit<

@@ -6,7 +6,7 @@ import { withOpened } from '../platform/cli/context.ts';
 import { checkedByRoute } from '../platform/http/errors.ts';
 import { operationsOf } from '../platform/http/operation.ts';
 import { checkedCursor } from '../platform/http/problem.ts';
-import { principalOf, type Routes, whileConnected } from '../platform/http/server.ts';
+import { principalOf, type Routes, whileConnected } from '../platform/http/routes.ts';
 import { storableText } from '../platform/http/text-schema.ts';
 import { searchTimeoutMs } from '../platform/http/timeouts.ts';
 import { openJournal } from '../platform/journal/journal.ts';

@@ -3,7 +3,7 @@ import type { Pool } from 'pg';
 import { z } from 'zod';
 import { createOnce } from '../platform/http/create-once.ts';
 import { operationsOf } from '../platform/http/operation.ts';
-import { principalOf, type Routes } from '../platform/http/server.ts';
+import { principalOf, type Routes } from '../platform/http/routes.ts';
 import { versionOf } from '../platform/http/versions.ts';
 import { transaction } from '../platform/postgres/pool.ts';
 import { newId } from '../shared/ids.ts';

@@ -2,7 +2,7 @@ import { callerKey } from '../platform/http/auth.ts';
 import { checkedByRoute } from '../platform/http/errors.ts';
 import { operationsOf } from '../platform/http/operation.ts';
 import { Problem } from '../platform/http/problem.ts';
-import { principalOf, type Routes, whileConnected } from '../platform/http/server.ts';
+import { principalOf, type Routes, whileConnected } from '../platform/http/routes.ts';
 import type { PublicJwks } from '../platform/security/signing-keys.ts';
 import { decisionBodySchema, decisionResponseSchema, jwksSchema } from './http-schema.ts';
 import { presentationRoute } from './presentation-route.ts';

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { callerKey } from '../platform/http/auth.ts';
 import { operationsOf } from '../platform/http/operation.ts';
 import { Problem } from '../platform/http/problem.ts';
-import { principalOf, type Routes, whileConnected } from '../platform/http/server.ts';
+import { principalOf, type Routes, whileConnected } from '../platform/http/routes.ts';
 import { languages } from './explain/explain.ts';
 import { presentationSchema } from './explain/presentation-schema.ts';
 import { inputExample } from './http-schema.ts';

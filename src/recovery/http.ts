@@ -1,5 +1,5 @@
 import { operationsOf } from '../platform/http/operation.ts';
-import type { Routes } from '../platform/http/server.ts';
+import type { Routes } from '../platform/http/routes.ts';
 import { type BackupSummary, backupSummarySchema } from './summary/summary.ts';
 
 const operation = operationsOf('operations');

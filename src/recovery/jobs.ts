@@ -72,6 +72,4 @@ export const scheduleRecovery = async (deps: Deps): Promise<void> => {
   }
 };
 
-/** Publishes and replays the recovery journal in an API or worker. It imports most modules, so it is loaded on demand. */
-export const keepJournal: typeof import('./reconcile/desk.ts').keepJournal = async (...args) =>
-  (await import('./reconcile/desk.ts')).keepJournal(...args);
+export { keepJournal } from './reconcile/keep-journal.ts';

@@ -14,7 +14,7 @@ import { publicUrl } from '../platform/public-url.ts';
 import { installationSecret } from '../platform/security/installation-secrets.ts';
 import { openConfiguredStore } from '../platform/store/configured-store.ts';
 import { newId } from '../shared/ids.ts';
-import { reportQueues } from './jobs.ts';
+import { reportQueues } from './queues.ts';
 import { openReportMaker, reportLimits } from './rendering/open-renderer.ts';
 import type { Caller } from './requests/submit.ts';
 

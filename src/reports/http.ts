@@ -5,7 +5,7 @@ import { waitAsAsked } from '../platform/http/hooks/telemetry.ts';
 import { idempotencyHeader } from '../platform/http/idempotency.ts';
 import { operationsOf } from '../platform/http/operation.ts';
 import { checkedCursor } from '../platform/http/problem.ts';
-import { principalOf, type Routes } from '../platform/http/server.ts';
+import { principalOf, type Routes } from '../platform/http/routes.ts';
 import { type ClientListDeps, clientListRoutes } from './client-list/routes.ts';
 import { reportKinds } from './kinds/kinds.ts';
 import { isEnded, isReportId } from './report.ts';

@@ -3,7 +3,7 @@ import type { Principal } from '../platform/http/auth.ts';
 import { createOnce } from '../platform/http/create-once.ts';
 import { operationsOf } from '../platform/http/operation.ts';
 import { Problem } from '../platform/http/problem.ts';
-import { principalOf, type Routes } from '../platform/http/server.ts';
+import { principalOf, type Routes } from '../platform/http/routes.ts';
 import type { Log } from '../platform/log.ts';
 import type { Db } from '../platform/postgres/pool.ts';
 import { newId } from '../shared/ids.ts';

@@ -2,7 +2,7 @@ import type { z } from 'zod';
 import { inBrasilia, sendConfirmation } from '../platform/http/confirmation-page.ts';
 import { operationsOf } from '../platform/http/operation.ts';
 import { Problem } from '../platform/http/problem.ts';
-import type { Routes } from '../platform/http/server.ts';
+import type { Routes } from '../platform/http/routes.ts';
 import type { Db } from '../platform/postgres/pool.ts';
 import type { DocumentNumber } from './contract.ts';
 import { type Report, verificationPath } from './report.ts';

@@ -1,7 +1,7 @@
 // @module-tag slow
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { cancelRun, listRuns, type Run } from '../../src/platform/jobs/runs.ts';
-import { retryReport } from '../../src/reports/jobs.ts';
+import { retryReport } from '../../src/reports/queues.ts';
 import { cancelReport, findReport } from '../../src/reports/requests/requests.ts';
 import { type RunDeps, runReport } from '../../src/reports/requests/run.ts';
 import { expectEndedOnce, notifyingAll, openReportFixture, type ReportFixture } from './report-fixture.ts';

@@ -18,8 +18,8 @@ const isFrontDoor = ({ folder, file }: Place): boolean => file === `${folder}.ts
 /**
  * Returns the rule that an import in product code violates, or undefined. A layer may not import a higher
  * layer. The lake and other feature modules (capabilities) are imported only through the file named after
- * their folder, or through their `contract.ts` for types. `entry` may also import their `http.ts`, `cli.ts`
- * and `jobs.ts`. Nothing in `src/` imports the sandbox, tests or benchmarks.
+ * their folder, or through their `contract.ts` for types. `entry` may also import their `http.ts`, `cli.ts`,
+ * `jobs.ts` and `queues.ts`. Nothing in `src/` imports the sandbox, tests or benchmarks.
  */
 export const importViolation = ({ from, to, relative, typeOnly }: Import): string | undefined => {
   if (!relative || isTest(from)) return undefined;
@@ -41,7 +41,8 @@ export const importViolation = ({ from, to, relative, typeOnly }: Import): strin
   // Commands declare the reader's flags at start-up, which must not load the reader.
   if (to === 'src/files/reader-options.ts') return undefined;
   if (typeOnly && target.file === 'contract.ts') return undefined;
-  if (source.layer === 'entry' && ['http.ts', 'cli.ts', 'jobs.ts'].includes(target.file)) return undefined;
+  if (source.layer === 'entry' && ['http.ts', 'cli.ts', 'jobs.ts', 'queues.ts'].includes(target.file))
+    return undefined;
   return `${from} imports ${to}: only src/${target.folder}/${target.folder}.ts may be imported from outside`;
 };
 

@@ -3,7 +3,16 @@ import { importsOf, isTest, isTypeScript, readTree, type SourceFile } from './so
 
 // The folders and files of a capability, lowest first. Each may import only earlier ones, so they have no cycle.
 
-const pure = ['request', 'model.ts', 'problems.ts', 'lifecycle', 'decide', 'presentation', 'judge'];
+const pure = [
+  'request',
+  'queues.ts',
+  'model.ts',
+  'problems.ts',
+  'lifecycle',
+  'decide',
+  'presentation',
+  'judge',
+];
 const store = ['retention.ts', 'store'];
 const reading = ['dependencies.ts', 'callers.ts', 'view', 'rows', 'order-metrics.ts'];
 const useCases = [

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { runCommand } from '../../../test/services/builders/command-line.ts';
 import { type Desk, eventually, openDesk, orderOf } from '../../../test/services/builders/desk.ts';
 import { transactionsOver } from '../../../test/services/builders/visibility.ts';
-import { assemblyQueue } from '../../orders/assembly/assembly.ts';
+import { assemblyQueue } from '../../orders/queues.ts';
 import type { RegisterCommands } from '../../platform/cli/context.ts';
 import type { DeadJob, QueueOverview } from '../../platform/jobs/jobs.ts';
 import { transaction } from '../../platform/postgres/pool.ts';

@@ -3,7 +3,7 @@ import type { App } from '../../platform/http/app.ts';
 import { callerKey } from '../../platform/http/auth.ts';
 import { checkedByRoute } from '../../platform/http/errors.ts';
 import { operationsOf } from '../../platform/http/operation.ts';
-import { principalOf } from '../../platform/http/server.ts';
+import { principalOf } from '../../platform/http/routes.ts';
 import { readBySchema } from '../../platform/http/violations.ts';
 import { jsonPointer } from '../../shared/json-pointer.ts';
 import { requireStaff } from '../access.ts';

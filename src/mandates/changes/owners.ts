@@ -4,7 +4,7 @@ import { requirePerson } from '../../platform/http/auth.ts';
 import { colleaguesSchema, listColleagues, requireColleague } from '../../platform/http/colleagues.ts';
 import { operationsOf } from '../../platform/http/operation.ts';
 import { Problem } from '../../platform/http/problem.ts';
-import { principalOf } from '../../platform/http/server.ts';
+import { principalOf } from '../../platform/http/routes.ts';
 import { storableText } from '../../platform/http/text-schema.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';

@@ -4,7 +4,7 @@ import type { App } from '../../platform/http/app.ts';
 import { callerKey } from '../../platform/http/auth.ts';
 import { checkedByRoute } from '../../platform/http/errors.ts';
 import { operationsOf } from '../../platform/http/operation.ts';
-import { principalOf } from '../../platform/http/server.ts';
+import { principalOf } from '../../platform/http/routes.ts';
 import { storableText } from '../../platform/http/text-schema.ts';
 import { readBySchema } from '../../platform/http/violations.ts';
 import type { Db } from '../../platform/postgres/pool.ts';

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import type { App } from '../../platform/http/app.ts';
 import { operationsOf } from '../../platform/http/operation.ts';
 import { Problem } from '../../platform/http/problem.ts';
-import { principalOf } from '../../platform/http/server.ts';
+import { principalOf } from '../../platform/http/routes.ts';
 import { storableText } from '../../platform/http/text-schema.ts';
 import { basedOnSchema, requireVersion, versionOf, versionSchema } from '../../platform/http/versions.ts';
 import { type Db, transaction } from '../../platform/postgres/pool.ts';

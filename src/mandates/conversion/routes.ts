@@ -3,7 +3,7 @@ import { z } from 'zod';
 import type { App } from '../../platform/http/app.ts';
 import { callerKey } from '../../platform/http/auth.ts';
 import { operationsOf } from '../../platform/http/operation.ts';
-import { principalOf } from '../../platform/http/server.ts';
+import { principalOf } from '../../platform/http/routes.ts';
 import { noCompany, requireStaff } from '../access.ts';
 import { audit } from '../audit.ts';
 import { cnpj } from '../model/fields.ts';

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import type { App } from '../../platform/http/app.ts';
 import { operationsOf } from '../../platform/http/operation.ts';
 import { checkedCursor } from '../../platform/http/problem.ts';
-import { principalOf } from '../../platform/http/server.ts';
+import { principalOf } from '../../platform/http/routes.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { isCnpj } from '../../shared/cpf-cnpj.ts';
 import { isStaff } from '../access.ts';

@@ -5,7 +5,7 @@ import type { App } from '../../platform/http/app.ts';
 import { callerKey } from '../../platform/http/auth.ts';
 import { operationsOf } from '../../platform/http/operation.ts';
 import { Problem } from '../../platform/http/problem.ts';
-import { principalOf } from '../../platform/http/server.ts';
+import { principalOf } from '../../platform/http/routes.ts';
 import { dayWords } from '../../shared/wording/formats.ts';
 import {
   amountWords,

@@ -2,7 +2,7 @@ import type { Pool } from 'pg';
 import { z } from 'zod';
 import type { App } from '../../platform/http/app.ts';
 import { operationsOf } from '../../platform/http/operation.ts';
-import { principalOf } from '../../platform/http/server.ts';
+import { principalOf } from '../../platform/http/routes.ts';
 import type { Store } from '../../platform/store/store.ts';
 import { requireStaff } from '../access.ts';
 import { audit } from '../audit.ts';

@@ -4,7 +4,7 @@ import type { App } from '../../platform/http/app.ts';
 import { mayUseArea } from '../../platform/http/auth.ts';
 import { operationsOf } from '../../platform/http/operation.ts';
 import { Problem } from '../../platform/http/problem.ts';
-import { principalOf } from '../../platform/http/server.ts';
+import { principalOf } from '../../platform/http/routes.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { requireStaff } from '../access.ts';
 import { type Catalog, usualPowers, withBuiltIn } from '../model/reference-data.ts';

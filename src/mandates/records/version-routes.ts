@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { App } from '../../platform/http/app.ts';
 import { operationsOf } from '../../platform/http/operation.ts';
-import { principalOf } from '../../platform/http/server.ts';
+import { principalOf } from '../../platform/http/routes.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { isStaff, noCompany, requireCompany } from '../access.ts';
 import { audit } from '../audit.ts';

@@ -4,7 +4,7 @@ import { openFairThreads } from '../../platform/fair-threads.ts';
 import type { App } from '../../platform/http/app.ts';
 import { callerKey } from '../../platform/http/auth.ts';
 import { operationsOf } from '../../platform/http/operation.ts';
-import { principalOf } from '../../platform/http/server.ts';
+import { principalOf } from '../../platform/http/routes.ts';
 import type { PreparedStatement } from '../../platform/postgres/pool.ts';
 import { requireStaff } from '../access.ts';
 import { auditReads } from '../audit.ts';

@@ -2,7 +2,7 @@ import { z } from 'zod';
 import type { App } from '../../platform/http/app.ts';
 import { callerKey } from '../../platform/http/auth.ts';
 import { operationsOf } from '../../platform/http/operation.ts';
-import { principalOf } from '../../platform/http/server.ts';
+import { principalOf } from '../../platform/http/routes.ts';
 import { isStaff, requireCompany } from '../access.ts';
 import { downloadResponse, sendDownload } from '../download.ts';
 import { cnpj, day } from '../model/fields.ts';

@@ -5,7 +5,7 @@ import type { App } from '../../platform/http/app.ts';
 import type { Principal } from '../../platform/http/auth.ts';
 import { operationsOf } from '../../platform/http/operation.ts';
 import { Problem } from '../../platform/http/problem.ts';
-import { principalOf } from '../../platform/http/server.ts';
+import { principalOf } from '../../platform/http/routes.ts';
 import { requireVersion, versionOf } from '../../platform/http/versions.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { dayInBrazil } from '../../shared/brazil-time.ts';

@@ -1,7 +1,7 @@
 import type { FastifyRequest } from 'fastify';
 import { z } from 'zod';
 import { idempotencyHeader } from '../../platform/http/idempotency.ts';
-import { principalOf, type Routes } from '../../platform/http/server.ts';
+import { principalOf, type Routes } from '../../platform/http/routes.ts';
 import { storableText } from '../../platform/http/text-schema.ts';
 import type { GaugeDeps } from '../../platform/postgres/queried-gauge.ts';
 import { modelParams, operation, words } from '../route-schemas.ts';

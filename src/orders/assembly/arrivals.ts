@@ -1,21 +1,7 @@
 import type { Pool } from 'pg';
 import { nullIfUnavailable, type Partners } from '../../partners/partners.ts';
-import type { JobContext, Queue } from '../../platform/jobs/jobs.ts';
+import type { JobContext } from '../../platform/jobs/jobs.ts';
 import { newId } from '../../shared/ids.ts';
-
-/**
- * Queue of the job that polls notification delivery status. It runs every minute, so failed jobs are not
- * retried.
- */
-export const arrivalsQueue: Queue<object> = {
-  name: 'arrivals',
-  role: 'desk',
-  retryLimit: 0,
-  retryDelaySeconds: 1,
-  retryDelayMaxSeconds: 1,
-  expireInSeconds: 300,
-};
-export const arrivalsCron = '* * * * *';
 
 const batch = 500;
 

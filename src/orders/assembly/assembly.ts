@@ -1,7 +1,7 @@
 import type { Pool } from 'pg';
 import { type PartnerName, type Partners, PartnerUnavailable } from '../../partners/partners.ts';
 import { Problem } from '../../platform/http/problem.ts';
-import { type JobContext, type Jobs, PermanentJobError, type Queue } from '../../platform/jobs/jobs.ts';
+import { type JobContext, type Jobs, PermanentJobError } from '../../platform/jobs/jobs.ts';
 import type { Log } from '../../platform/log.ts';
 import { type Deliveries, planDeliveries, targetsOf } from '../../platform/messaging/outbox.ts';
 import { type Tx, transaction } from '../../platform/postgres/pool.ts';
@@ -19,6 +19,7 @@ import { limitedCompanies } from '../decide/period-limits.ts';
 import type { OrderMessage } from '../lifecycle/messages.ts';
 import { type OpenOrder, type OrderDecision, secondsToNextAttempt } from '../model.ts';
 import type { DecidedOrder } from '../order-metrics.ts';
+import { type AssemblyJob, assemblyQueue, largeAssemblyQueue } from '../queues.ts';
 import { readApprovalUses, setApprovalUses } from '../store/approval-uses.ts';
 import { insertEvidence } from '../store/evidence.ts';
 import { insertCharges, lockLimits, readUses } from '../store/limits.ts';
@@ -49,34 +50,6 @@ import {
 import { gatherFacts } from './facts.ts';
 import { type Ended, notifyLater, notifyNow } from './notification.ts';
 import { type EvidenceStore, recordedEvidence } from './partner-queries.ts';
-
-export type AssemblyJob = { orderKey: string; requestId: string; attempt?: number };
-
-/**
- * Queue of assembly jobs, one order each. `attempt` is the order's attempt count when the job was created. A
- * job with an outdated count does nothing, so that a flapping partner does not multiply the jobs of waiting
- * orders. A job without a count always runs.
- */
-export const assemblyQueue: Queue<AssemblyJob> = {
-  name: 'assembly',
-  role: 'desk',
-  retryLimit: 8,
-  retryDelaySeconds: 1,
-  retryDelayMaxSeconds: 60,
-  expireInSeconds: 120,
-  urgent: true,
-};
-
-/**
- * Assembly queue for orders whose decision may be slow, scheduled fairly across bank departments (areas). In
- * the main queue, which fetches jobs in batches, a few such orders would delay all others.
- */
-export const largeAssemblyQueue: Queue<AssemblyJob> = {
-  ...assemblyQueue,
-  name: 'assembly-large',
-  role: 'desk',
-  maxPerGroup: 2,
-};
 
 /**
  * The size up to which a company's signing powers count as ordinary: its number of representatives, and the

@@ -6,8 +6,8 @@ import { transaction } from '../../platform/postgres/pool.ts';
 import { publicJwks } from '../../platform/security/signing-keys.ts';
 import type { QuorumInput } from '../../quorum/contract.ts';
 import { verifyCertificate } from '../../quorum/quorum.ts';
+import { assemblyQueue } from '../queues.ts';
 import type { OrderView } from '../view/view.ts';
-import { assemblyQueue } from './assembly.ts';
 
 let desk: Desk;
 

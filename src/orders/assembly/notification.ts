@@ -2,9 +2,9 @@ import { type Partners, PartnerUnavailable } from '../../partners/partners.ts';
 import type { JobContext, Jobs } from '../../platform/jobs/jobs.ts';
 import type { Log } from '../../platform/log.ts';
 import { type Tx, transaction } from '../../platform/postgres/pool.ts';
-import { type NotificationJob, notificationQueue } from '../lifecycle/notification-queue.ts';
 import { firstDeadline, isOverdue } from '../lifecycle/signing-state.ts';
 import { type FailureReason, type OpenOrder, type OrderDecision, partiesAsStored } from '../model.ts';
+import { type NotificationJob, notificationQueue } from '../queues.ts';
 import { addContacts } from '../store/decisions.ts';
 import { insertEvidence } from '../store/evidence.ts';
 import {

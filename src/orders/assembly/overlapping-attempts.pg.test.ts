@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type Desk, openDesk, orderOf } from '../../../test/services/builders/desk.ts';
 import { openDecisions } from '../../quorum/quorum.ts';
-import { type AssemblyJob, assemble } from './assembly.ts';
+import type { AssemblyJob } from '../queues.ts';
+import { assemble } from './assembly.ts';
 
 const decisions = openDecisions();
 let desk: Desk;

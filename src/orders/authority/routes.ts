@@ -11,7 +11,7 @@ import {
 import { callerKey } from '../../platform/http/auth.ts';
 import { operationsOf } from '../../platform/http/operation.ts';
 import { Problem } from '../../platform/http/problem.ts';
-import { principalOf, type Routes } from '../../platform/http/server.ts';
+import { principalOf, type Routes } from '../../platform/http/routes.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { type ViolationDetail, violation } from '../../shared/wording/violations/violations.ts';
 import type { PdfChecker } from '../../signed-pdf/signed-pdf.ts';

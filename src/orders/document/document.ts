@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { nullIfUnavailable } from '../../partners/partners.ts';
 import { sendConfirmation } from '../../platform/http/confirmation-page.ts';
 import { operationsOf } from '../../platform/http/operation.ts';
-import type { Routes } from '../../platform/http/server.ts';
+import type { Routes } from '../../platform/http/routes.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import type { PublicJwks } from '../../platform/security/signing-keys.ts';
 import type { DocumentSigner } from '../../signed-pdf/signed-pdf.ts';

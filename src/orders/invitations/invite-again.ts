@@ -1,6 +1,6 @@
 import { type InviteAgain, withRepresented } from '../../mandates/mandates.ts';
 import type { OrdersDeps } from '../dependencies.ts';
-import { notificationQueue } from '../lifecycle/notification-queue.ts';
+import { notificationQueue } from '../queues.ts';
 import { readOrdersAwaiting } from '../store/invitations.ts';
 
 /**

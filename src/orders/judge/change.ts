@@ -2,10 +2,10 @@ import type { ApprovalUse } from '../decide/approval-ceilings.ts';
 import type { EvidenceItem } from '../decide/facts.ts';
 import type { Charge } from '../decide/limit-charges.ts';
 import { messageOf, type OrderMessage } from '../lifecycle/messages.ts';
-import type { NotificationJob } from '../lifecycle/notification-queue.ts';
 import type { SigningRow } from '../lifecycle/signing-state.ts';
 import { type Effects, type Lifecycle, type OrderEvent, transition } from '../lifecycle/transitions.ts';
 import type { Actor, PartyDecision, StoredParty } from '../model.ts';
+import type { NotificationJob } from '../queues.ts';
 import type { Contact, StoredSignature } from './snapshot.ts';
 
 /** What an event needs to know of its order. */

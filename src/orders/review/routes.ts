@@ -13,7 +13,7 @@ import {
 } from '../../mandates/mandates.ts';
 import { operationsOf } from '../../platform/http/operation.ts';
 import { Problem } from '../../platform/http/problem.ts';
-import type { Routes } from '../../platform/http/server.ts';
+import type { Routes } from '../../platform/http/routes.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import type { Store } from '../../platform/store/store.ts';
 import { readerOf } from '../callers.ts';

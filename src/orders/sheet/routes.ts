@@ -1,5 +1,5 @@
 import { operationsOf } from '../../platform/http/operation.ts';
-import type { Routes } from '../../platform/http/server.ts';
+import type { Routes } from '../../platform/http/routes.ts';
 import { maxSheetBytes, orderSheetSchema, sheetRequestSchema } from './schema.ts';
 
 /** HTTP route that parses an uploaded spreadsheet. It accesses no stored data, so it needs no area. */

@@ -1,5 +1,5 @@
 import { readContent } from '../../mandates/mandates.ts';
-import type { JobContext, Queue } from '../../platform/jobs/jobs.ts';
+import type { JobContext } from '../../platform/jobs/jobs.ts';
 import type { Log } from '../../platform/log.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { newId } from '../../shared/ids.ts';
@@ -17,17 +17,6 @@ import {
   readVerdict,
   writeVerdict,
 } from './store.ts';
-
-/** Queue of the job that tries again to learn whether certificates were revoked. The next run is its retry. */
-export const revocationQueue: Queue<object> = {
-  name: 'revocations',
-  role: 'desk',
-  retryLimit: 0,
-  retryDelaySeconds: 1,
-  retryDelayMaxSeconds: 1,
-  expireInSeconds: 900,
-};
-export const revocationCron = '*/5 * * * *';
 
 export type RevocationDeps = Pick<
   SignedDocumentDeps,

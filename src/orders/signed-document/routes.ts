@@ -12,7 +12,7 @@ import type { App } from '../../platform/http/app.ts';
 import { callerKey } from '../../platform/http/auth.ts';
 import { operationsOf } from '../../platform/http/operation.ts';
 import { Problem } from '../../platform/http/problem.ts';
-import { principalOf, type Routes } from '../../platform/http/server.ts';
+import { principalOf, type Routes } from '../../platform/http/routes.ts';
 import { extractPdf } from '../../signed-pdf/signed-pdf.ts';
 import { actorOf, type Reader, readerOf } from '../callers.ts';
 import { getOrder } from '../view/find-orders.ts';

@@ -1,6 +1,6 @@
 import type { JobContext } from '../../platform/jobs/jobs.ts';
 import { type NotificationDeps, notifyParticipants } from '../assembly/notification.ts';
-import type { NotificationJob } from '../lifecycle/notification-queue.ts';
+import type { NotificationJob } from '../queues.ts';
 import { type RecheckDeps, recheckOrder } from '../recheck/recheck.ts';
 import { markAffectedOrders } from '../store/affected-orders.ts';
 import { withoutDeparted } from './departed.ts';

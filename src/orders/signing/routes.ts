@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { operationsOf } from '../../platform/http/operation.ts';
-import type { Routes } from '../../platform/http/server.ts';
+import type { Routes } from '../../platform/http/routes.ts';
 import { storableText } from '../../platform/http/text-schema.ts';
 import { optional } from '../../shared/optional-field.ts';
 import { actorOf, type Reader, readerOf } from '../callers.ts';

@@ -2,8 +2,8 @@ import type { Pool } from 'pg';
 import type { Notification } from '../../partners/partners.ts';
 import { batched, batchLockTimeout } from '../../platform/postgres/coalesce.ts';
 import { prepared } from '../../platform/postgres/pool.ts';
-import type { NotificationJob, Reminder } from '../lifecycle/notification-queue.ts';
 import type { OpenOrder, StoredParty } from '../model.ts';
+import type { NotificationJob, Reminder } from '../queues.ts';
 import { storedPartiesSql } from './decisions.ts';
 import { deceasedPartiesSql, declinedSql } from './orders.ts';
 

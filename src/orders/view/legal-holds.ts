@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { operationsOf } from '../../platform/http/operation.ts';
-import type { Routes } from '../../platform/http/server.ts';
+import type { Routes } from '../../platform/http/routes.ts';
 import { holdKinds, holdsOnOrderSql } from '../../platform/privacy/holds.ts';
 import { readerOf } from '../callers.ts';
 import type { DecidingDeps } from '../dependencies.ts';

@@ -1,6 +1,5 @@
 import { appendFile } from 'node:fs/promises';
 import { fileURLToPath } from 'node:url';
-import { request } from 'undici';
 import type { Config } from '../../platform/config.ts';
 import { messageOf } from '../../shared/errors.ts';
 import type { GoldOutcome } from '../gold/refresh.ts';
@@ -92,6 +91,7 @@ type ReceiverOptions = {
 
 const post = async ({ url, apiKey, timeoutMs = 5_000 }: ReceiverOptions, event: RunEvent): Promise<void> => {
   const address = new URL('api/v1/lineage', url.endsWith('/') ? url : `${url}/`);
+  const { request } = await import('undici');
   const response = await request(address, {
     method: 'POST',
     headers: {

@@ -1,15 +1,13 @@
-import { isIP } from 'node:net';
-import { Agent, type buildConnector, type Dispatcher } from 'undici';
+import type { Agent, Dispatcher } from 'undici';
 import { unlessAborted } from '../concurrency.ts';
-import { openEgress } from '../egress.ts';
-import { AddressRefused, guardedLookup, isInNetworks } from '../networks.ts';
 import { acceptedEncodings } from './brotli.ts';
 import { connectionFor } from './connections.ts';
 import type { HttpConnection, OAuthSettings, TlsSettings } from './definition.ts';
 import { ConnectionError, connectionErrorOf } from './errors.ts';
+import type { ClientOptions } from './http-agent.ts';
 import { openTokenSource, type TokenSource } from './oauth.ts';
 import { readBody } from './response-body.ts';
-import { secretValue, tlsOptionsOf } from './secrets.ts';
+import { secretValue } from './secrets.ts';
 
 export type OutboundRequest = {
   readonly method: string;
@@ -36,44 +34,6 @@ export type HttpClient = {
   readonly send: (request: OutboundRequest) => Promise<OutboundResponse>;
   /** Ends the connections; requests in progress fail. */
   readonly close: () => Promise<void>;
-};
-
-export type ClientOptions = {
-  /** Max sockets for each origin. Default 8. */
-  readonly sockets?: number;
-  /** Which IP addresses may be reached, if the connection lists no networks. Default: all. */
-  readonly isAllowed?: ((address: string) => boolean) | undefined;
-  /** If true, the public certificate authorities are trusted in addition to `tls.ca`. */
-  readonly publicToo?: boolean;
-};
-
-/** How often certificate files are reloaded, so that new connections use renewed certificates. */
-const certificateReloadMs = 60_000;
-
-const openConnector = (
-  { tls, connectTimeoutMs: timeout, allowedNetworks }: Omit<HttpConnection, 'url'>,
-  options: ClientOptions,
-): buildConnector.connector => {
-  const isAllowed = allowedNetworks
-    ? (address: string) => isInNetworks(address, allowedNetworks)
-    : options.isAllowed;
-  const lookup = isAllowed && guardedLookup(isAllowed);
-  let current: { connect: buildConnector.connector; until: number } | undefined;
-  return (target, callback) => {
-    try {
-      // Check an IP address here: Node does no DNS lookup for it, so the check in `lookup` would not run.
-      const host = target.hostname.replace(/^\[|\]$/g, '');
-      if (isAllowed && isIP(host) !== 0 && !isAllowed(host)) throw new AddressRefused(host);
-      if (!current || performance.now() > current.until)
-        current = {
-          connect: openEgress({ timeout, lookup, tls: tls && tlsOptionsOf(tls, options) }),
-          until: tls ? performance.now() + certificateReloadMs : Number.POSITIVE_INFINITY,
-        };
-    } catch (error) {
-      return queueMicrotask(() => callback(connectionErrorOf(error), null));
-    }
-    current.connect({ ...target, ...(tls?.serverName ? { servername: tls.serverName } : {}) }, callback);
-  };
 };
 
 /**
@@ -127,17 +87,24 @@ export const openHttpClient = (
   options: ClientOptions = {},
 ): HttpClient => {
   const { auth, compression = true } = connection;
-  const agent = new Agent({
-    connections: options.sockets ?? 8,
-    // Idle sockets are closed before common servers close them, so that a request never meets a closing one.
-    keepAliveTimeout: 4_000,
-    headersTimeout: 0,
-    bodyTimeout: 0,
-    connect: openConnector(connection, options),
-  });
+  let opened: Promise<Agent> | undefined;
+  let isClosed = false;
+  // undici is imported for the first request, because most commands open a client but send nothing.
+  const loadAgent = async (): Promise<Agent> => {
+    const agent = (await import('./http-agent.ts')).openAgent(connection, options);
+    if (isClosed) {
+      await agent.destroy();
+    }
+    return agent;
+  };
   const tokens = auth?.type === 'oauth' ? openConnectionTokens(auth, connection.tls) : undefined;
 
-  const sendOnce = async (request: OutboundRequest, signal: AbortSignal | undefined, token?: string) => {
+  const sendOnce = async (
+    agent: Agent,
+    request: OutboundRequest,
+    signal: AbortSignal | undefined,
+    token?: string,
+  ) => {
     const headers: Record<string, string> = {
       'accept-encoding': compression ? acceptedEncodings() : 'identity',
     };
@@ -154,16 +121,19 @@ export const openHttpClient = (
 
   return {
     send: async (request) => {
+      opened ??= loadAgent();
+      const agent = await opened;
+
       const timeoutMs = connection.timeoutMs ?? request.timeoutMs;
       const timeout = timeoutMs === undefined ? undefined : AbortSignal.timeout(timeoutMs);
       const signal =
         timeout && request.signal ? AbortSignal.any([timeout, request.signal]) : (timeout ?? request.signal);
       try {
         const token = tokens && (await unlessAborted(tokens.token(), signal));
-        const response = await sendOnce(request, signal, token);
+        const response = await sendOnce(agent, request, signal, token);
         if (response.status !== 401 || !tokens) return response;
         const renewed = await unlessAborted(tokens.token(token), signal);
-        return renewed === token ? response : await sendOnce(request, signal, renewed);
+        return renewed === token ? response : await sendOnce(agent, request, signal, renewed);
       } catch (error) {
         request.signal?.throwIfAborted();
         if (timeout?.aborted)
@@ -177,7 +147,8 @@ export const openHttpClient = (
       }
     },
     close: async () => {
-      await Promise.all([agent.destroy(), tokens?.close()]);
+      isClosed = true;
+      await Promise.all([opened?.then((agent) => agent.destroy()), tokens?.close()]);
     },
   };
 };

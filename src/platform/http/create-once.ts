@@ -2,7 +2,7 @@ import type { FastifyReply, FastifyRequest } from 'fastify';
 import type { Pool } from 'pg';
 import { type Tx, transaction } from '../postgres/pool.ts';
 import { idempotencyHeader, keyOfBody, previousResponse, respondOnce } from './idempotency.ts';
-import { principalOf } from './server.ts';
+import { principalOf } from './routes.ts';
 
 /**
  * Creates a resource, unless a request with the same Idempotency-Key has done so, and returns its id. It sets the reply's

@@ -6,7 +6,7 @@ import { z } from 'zod';
 import type { Db } from '../postgres/pool.ts';
 import { callerKey, forScope, hasScope, nullIfSignedOut, type Principal, type Scope } from './auth.ts';
 import { Problem } from './problem.ts';
-import { principalOf, type Routes, whileConnected } from './server.ts';
+import { principalOf, type Routes, whileConnected } from './routes.ts';
 
 /**
  * A database snapshot: which transactions had finished (`pg_snapshot`), and the database's epoch, which

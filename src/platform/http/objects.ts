@@ -10,7 +10,7 @@ import {
 } from '../store/links.ts';
 import { ObjectNotFoundError, type Store } from '../store/store.ts';
 import { Problem } from './problem.ts';
-import type { Routes } from './server.ts';
+import type { Routes } from './routes.ts';
 
 const contentTypes: Record<string, string> = {
   csv: 'text/csv; charset=utf-8',

@@ -7,7 +7,7 @@ import { gzip } from 'node:zlib';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 import { codeOf } from '../../shared/errors.ts';
 import { Problem } from './problem.ts';
-import type { Routes } from './server.ts';
+import type { Routes } from './routes.ts';
 
 /** Settings that the portal needs before sign-in. They are public and must contain no secrets. */
 export type PortalSettings = {

@@ -1,12 +1,7 @@
 import { Socket } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
 import helmet from '@fastify/helmet';
-import Fastify, {
-  type FastifyBaseLogger,
-  type FastifyReply,
-  type FastifyRequest,
-  LogController,
-} from 'fastify';
+import Fastify, { type FastifyBaseLogger, type FastifyReply, LogController } from 'fastify';
 import type { ZodTypeProvider } from 'fastify-type-provider-zod';
 import { newId } from '../../shared/ids.ts';
 import { yieldAfter } from '../event-loop.ts';
@@ -101,21 +96,6 @@ const createApp = ({ log, trustedProxies, bodyLimit = 1_048_576 }: HttpDeps) =>
       void sendProblem(reply.header('x-request-id', request.id), problem, request.id);
     },
   }).withTypeProvider<ZodTypeProvider>();
-
-/** Returns the request's authenticated caller. Only for routes that require a token. */
-export const principalOf = (request: FastifyRequest): Principal => {
-  if (!request.principal)
-    throw new Error(`route ${request.routeOptions.url} was reached without a principal`);
-  return request.principal;
-};
-
-/** Returns a signal that aborts when the response closes, such as on a client disconnect. */
-export const whileConnected = ({ raw }: Pick<FastifyReply, 'raw'>): AbortSignal => {
-  const gone = new AbortController();
-  if (raw.closed) gone.abort();
-  else raw.once('close', () => gone.abort());
-  return gone.signal;
-};
 
 /**
  * Creates the HTTP server without any feature's routes. It provides tokens and scopes, rate limits, security
@@ -238,6 +218,3 @@ export const endConnections = async ({ server }: Pick<App, 'server'>, ms = 2_000
   for (const end = performance.now() + ms; performance.now() < end; await sleep(20))
     if ((await open()) === 0) return;
 };
-
-/** Registers the HTTP routes of one feature. */
-export type Routes = (app: App) => void | Promise<void>;

@@ -1,7 +1,6 @@
 import { hash } from 'node:crypto';
 import { callbackify } from 'node:util';
 import type pg from 'pg';
-import { PgBoss } from 'pg-boss';
 import manifest from 'pg-boss/package.json' with { type: 'json' };
 import { commandJobConnections } from '../connection-budget.ts';
 import type { Log } from '../log.ts';
@@ -93,6 +92,8 @@ export const openJobs = async ({
   log: Log;
   metrics?: Metrics;
 }): Promise<Jobs> => {
+  // Imported here, because most commands that import this module add no job.
+  const { PgBoss } = await import('pg-boss');
   const boss = new PgBoss({
     ...(await bossConnection(url, isReadOnly)),
     application_name: 'lastro-jobs',

@@ -5,7 +5,7 @@ import { newId } from '../../shared/ids.ts';
 import { visibleAreas } from '../http/auth.ts';
 import { operationsOf } from '../http/operation.ts';
 import { checkedCursor } from '../http/problem.ts';
-import { principalOf, type Routes } from '../http/server.ts';
+import { principalOf, type Routes } from '../http/routes.ts';
 import { storableText } from '../http/text-schema.ts';
 import type { Jobs } from '../jobs/jobs.ts';
 import {

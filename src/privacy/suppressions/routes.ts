@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { withOpened } from '../../platform/cli/context.ts';
 import { operationsOf } from '../../platform/http/operation.ts';
-import { principalOf, type Routes } from '../../platform/http/server.ts';
+import { principalOf, type Routes } from '../../platform/http/routes.ts';
 import { storableText } from '../../platform/http/text-schema.ts';
 import { openJournal } from '../../platform/journal/journal.ts';
 import { openConfiguredStore } from '../../platform/store/configured-store.ts';

@@ -7,7 +7,7 @@ import type { z } from 'zod';
 import { openSerialQueue, type SerialQueue } from '../../platform/concurrency.ts';
 import { operationsOf } from '../../platform/http/operation.ts';
 import { checkedCursor, Problem } from '../../platform/http/problem.ts';
-import { principalOf, type Routes, whileConnected } from '../../platform/http/server.ts';
+import { principalOf, type Routes, whileConnected } from '../../platform/http/routes.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
 import { recordAudit } from '../../platform/security/audit.ts';
 import { maskText } from '../../shared/mask.ts';

@@ -1,6 +1,6 @@
 import type { FastifyRequest } from 'fastify';
 import { forScope, hasScope, type Principal, requireScope } from '../../platform/http/auth.ts';
-import { principalOf } from '../../platform/http/server.ts';
+import { principalOf } from '../../platform/http/routes.ts';
 import { queryKind } from '../report.ts';
 
 export type ReportScope = 'reports:read' | 'reports:write';

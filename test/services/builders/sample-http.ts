@@ -3,7 +3,8 @@ import { z } from 'zod';
 import type { App } from '../../../src/platform/http/app.ts';
 import type { Authenticate } from '../../../src/platform/http/auth.ts';
 import { Problem } from '../../../src/platform/http/problem.ts';
-import { openHttp, principalOf } from '../../../src/platform/http/server.ts';
+import { principalOf } from '../../../src/platform/http/routes.ts';
+import { openHttp } from '../../../src/platform/http/server.ts';
 import { openLog } from '../../../src/platform/log.ts';
 import { openMetrics } from '../../../src/platform/metrics.ts';
 

@@ -1,7 +1,7 @@
-import { type AssemblyJob, assemble } from '../../../src/orders/assembly/assembly.ts';
+import { assemble } from '../../../src/orders/assembly/assembly.ts';
 import type { Reader } from '../../../src/orders/callers.ts';
-import type { NotificationJob } from '../../../src/orders/lifecycle/notification-queue.ts';
 import { placeOrder } from '../../../src/orders/placing/place-order.ts';
+import type { AssemblyJob, NotificationJob } from '../../../src/orders/queues.ts';
 import { runNotificationJob } from '../../../src/orders/signing/notify.ts';
 import type { Notification } from '../../../src/partners/partners.ts';
 import type { Jobs } from '../../../src/platform/jobs/jobs.ts';

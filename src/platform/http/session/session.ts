@@ -12,7 +12,7 @@ import {
   scopes,
 } from '../auth.ts';
 import { Problem } from '../problem.ts';
-import type { Routes } from '../server.ts';
+import type { Routes } from '../routes.ts';
 import { type OpenIssuerClient, SignInRefused, type Tokens } from './issuer.ts';
 import { createSession, endSessions, readSession, refreshSession, type Session } from './store.ts';
 
