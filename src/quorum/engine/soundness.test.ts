@@ -6,6 +6,7 @@ import { explain } from '../explain/explain.ts';
 import { parseInput } from '../input/parse.ts';
 import type { Finding, LintSubject } from '../lint/finding.ts';
 import { lintRules } from '../lint/lint.ts';
+import { stamped } from '../new-case.ts';
 import { decide } from './engine.ts';
 
 // Generates the rules, groups and people of small companies, using every feature of the input format, to test
@@ -148,11 +149,14 @@ const without = (one: LintSubject, { pointer }: Finding): LintSubject => {
   };
 };
 
+// The linter reads a case as a new one, so the engine must decide it by the same version.
+const newSubject = subject.map(stamped);
+
 describe('lint', () => {
   it('lint reports an alternative as redundant or unsatisfiable only if removing it changes no decision', () => {
     fc.assert(
       fc.property(
-        subject,
+        newSubject,
         act,
         fc.subarray(people),
         fc.constantFrom('p1', 'p2', 'p9'),
@@ -182,7 +186,7 @@ describe('lint', () => {
       ['app', 'desk', 'web'].map((channel) => ({ power: 'sign', amountCents, channel })),
     );
     fc.assert(
-      fc.property(subject, (one) => {
+      fc.property(newSubject, (one) => {
         const announced = lintRules(one, { days: 30 }).some(({ code }) => code === 'quorum_ends');
         const isLost = acts.some((tried) => {
           const had = samples.map((instant) =>
