@@ -55,7 +55,7 @@ it.each([
   },
   {
     args: ['plan'],
-    prints: /no definitions/,
+    prints: /no installation/,
     maxOwn: 1_200,
     needs: ['zod', 'pg', 'jose', '@duckdb/node-api'],
   },

@@ -72,4 +72,6 @@ export const scheduleRecovery = async (deps: Deps): Promise<void> => {
   }
 };
 
-export { keepJournal } from './reconcile/keep-journal.ts';
+/** Publishes and replays the recovery journal in an API or worker. Commands do not need it, so it is loaded on demand. */
+export const keepJournal: typeof import('./reconcile/keep-journal.ts').keepJournal = async (...args) =>
+  (await import('./reconcile/keep-journal.ts')).keepJournal(...args);
