@@ -192,6 +192,9 @@ describe('an archive run', () => {
     expect((await archive.rows()).map((row) => row.ordem_id)).toEqual(['other']);
     const { rows } = await database.pool.query("SELECT detail FROM archive_batches WHERE state = 'rejected'");
     expect(rows[0]?.detail.differences).toMatchObject([{ orderId: 'o2' }]);
+    // The other area's batch shared the commit, and is complete.
+    const windows = await database.pool.query('SELECT state FROM intervals ORDER BY state');
+    expect(windows.rows).toEqual([{ state: 'done' }, { state: 'failed' }]);
     // The next run archives the batch again.
     expect((await archive.run()).counts).toMatchObject({ archived: 4, removed: 4 });
   });

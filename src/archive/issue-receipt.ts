@@ -9,7 +9,7 @@ import { merkleProof } from './receipts/merkle.ts';
 import type { Receipt } from './receipts/receipt.ts';
 import { currentVersions } from './table/read-versions.ts';
 import { archivedOrdersTable } from './table/schema.ts';
-import { batchFiles } from './writing/verify.ts';
+import { planBatches } from './writing/verify.ts';
 
 /**
  * Builds the receipt of an order's current archived version, or of the version with `hash`. The public keys
@@ -57,7 +57,7 @@ export const makeReceipt = async (
       areaId: version.areaId,
       files: isDesk
         ? batch.files.map((key) => `${lake.store.url}/${key}`)
-        : (await batchFiles(lake, batch)).map(({ path }) => path),
+        : (await planBatches(lake, [batch]))(batch).map(({ path }) => path),
       publishedRoot: `${lake.store.url}/${batch.publishedKey}`,
     },
     removal: { outcome: version.outcome, at: version.outcomeAt?.toISOString() ?? null },

@@ -48,6 +48,7 @@ export {
   defaultSortOrder,
   defaultSpec,
   rolledBackSnapshots,
+  type Snapshot,
   sortColumnsOf,
 } from './iceberg/metadata.ts';
 export type { Policies } from './iceberg/policy-schema.ts';
@@ -56,6 +57,7 @@ export { decodeValue } from './iceberg/scan/bounds.ts';
 export { type Condition, type Predicate, predicateSql } from './iceberg/scan/predicate.ts';
 export {
   fileColumn,
+  narrowPlan,
   planFiles,
   rowColumn,
   type ScanFile,
@@ -118,6 +120,7 @@ export { keepsRowOrder, streamDataFiles } from './parquet/stream-writer.ts';
 export {
   copyOptions,
   importDataFile,
+  projectKnownColumns,
   projectToTable,
   rowGroupRows,
   writeDataFiles,

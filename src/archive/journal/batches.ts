@@ -5,7 +5,7 @@ import type { Db, Tx } from '../../platform/postgres/pool.ts';
 import { monthText, parseMonth } from '../eligibility.ts';
 import { insertReceipts, moveReceipts, type NewReceipts, type Outcome } from './receipts.ts';
 
-/** A batch of orders written to the archive in one commit; see migrations/0006_archive.sql. */
+/** Orders of one area and month that were written to the archive together; see migrations/0006_archive.sql. */
 export type Batch = {
   readonly batchId: string;
   readonly runId: string;
@@ -70,6 +70,18 @@ export const findBatch = async (db: Db, batchId: string): Promise<Batch | undefi
     batchId,
   ]);
   return rows[0];
+};
+
+/** Returns batches that are known to be committed, oldest first. */
+export const requireBatches = async (db: Db, batchIds: readonly string[]): Promise<Batch[]> => {
+  const { rows } = await db.query<Batch>(
+    `SELECT ${columns} FROM archive_batches WHERE batch_id = ANY ($1) ORDER BY archived_at, batch_id`,
+    [batchIds],
+  );
+  if (rows.length === batchIds.length) return rows;
+
+  const missing = batchIds.find((id) => !rows.some(({ batchId }) => batchId === id));
+  throw new Error(`batch ${missing} is missing from the database after its commit`);
 };
 
 export type NewBatch = Omit<

@@ -10,6 +10,7 @@ import {
 } from '../../lake/lake.ts';
 import { type Backlog, bodiesOf } from '../../platform/journal/replay.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
+import { batchesAddedBy } from '../table/batch-removal.ts';
 import { archivedOrdersTable, folderPrefixOf } from '../table/schema.ts';
 
 const name = parseTableName(archivedOrdersTable);
@@ -74,7 +75,7 @@ const searchMetadata = async (lake: Lake, unknownBatches: readonly string[]): Pr
     const continues = !base || line.some((snapshot) => snapshot['snapshot-id'] === base);
     const isCut = Boolean(line.at(-1)?.['parent-snapshot-id']) && !base;
     const hasBatch =
-      isCut || !newestBatch || line.some(({ summary }) => summary['lastro.commit-id'] === newestBatch);
+      isCut || !newestBatch || line.flatMap(batchesAddedBy).some(({ batchId }) => batchId === newestBatch);
     if (
       continues &&
       hasBatch &&

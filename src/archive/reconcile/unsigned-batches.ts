@@ -1,7 +1,7 @@
-import { type Change, checkTable, findTable, type Lake, type Table } from '../../lake/lake.ts';
+import { ancestry, type Change, checkTable, findTable, type Lake, type Table } from '../../lake/lake.ts';
 import { type Backlog, entriesOf } from '../../platform/journal/replay.ts';
 import { type Batch, committedEntry, finishedEntry } from '../journal/batches.ts';
-import { batchRemoval, commitIdsOf } from '../table/batch-removal.ts';
+import { batchesAddedBy, batchRemoval } from '../table/batch-removal.ts';
 import { archivedOrdersTable } from '../table/schema.ts';
 import { rootKey, rootsFolder } from '../writing/verify.ts';
 import type { RecoverDeps } from './recover-batch.ts';
@@ -25,9 +25,9 @@ export const findUnsignedBatches = async (
 ): Promise<{ unsigned: UnsignedBatch[]; problems: string[] }> => {
   const table = await findTable(lake, archivedOrdersTable).catch(() => null);
   // Release 0.3.0 did not journal the commits of batches, so the table's history is searched too.
-  const inHistory = [...(table ? commitIdsOf(table) : [])].filter((id) => id.startsWith('arc_'));
+  const history = table ? ancestry(table.metadata, table.metadata['current-snapshot-id']) : [];
   const later: Candidate[] = [
-    ...inHistory.map((batchId) => ({ batchId, files: [] })),
+    ...history.flatMap(batchesAddedBy),
     ...entriesOf(backlog, committedEntry.kind, committedEntry.shape),
   ];
   // Include rejected batches: repeating an interrupted reconciliation brings their files back into the table.

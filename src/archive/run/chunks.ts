@@ -2,27 +2,23 @@ import { mapSettled } from '../../platform/concurrency.ts';
 import { runLease } from '../../platform/jobs/run-lease.ts';
 import { isHeld } from '../../platform/ledger/leases.ts';
 import { transaction } from '../../platform/postgres/pool.ts';
+import { sumOf } from '../../shared/sum.ts';
 import { type ScanPosition, type Selected, selectOrders } from '../dynamodb/scan.ts';
 import { findBatch, openBatches, reopenRemoval } from '../journal/batches.ts';
 import { closeEmptyWindows, pipeline, readScan, saveScan, sourceOf, tableOf } from '../journal/runs.ts';
 import { usesItemKeys } from '../mapping/mapping.ts';
-import { removeStage } from '../writing/staging.ts';
-import { archiveWindow, type RunContext, resumeBatch } from './batch.ts';
+import { removeStage, type Stage } from '../writing/staging.ts';
+import { archiveWindows, type RunContext, resumeBatches } from './batch.ts';
 import { type AlreadyArchived, type Chunk, openSink } from './classify.ts';
+import { groupSmall } from './groups.ts';
 import { ordersNotIndexedNotice } from './notices.ts';
 import type { Selection } from './selection.ts';
 
 /**
- * Awaits the archiving of one area and month, and records a verification failure instead of throwing, so that
- * the others are still archived.
- */
-type Collect = (work: Promise<void>) => Promise<void>;
-
-/**
- * Number of area-and-month groups archived concurrently: one is written while another is verified and a third
+ * Number of groups of areas and months archived concurrently: one is written while another is verified and a third
  * is deleted from DynamoDB.
  */
-const windowsAtOnce = 3;
+const groupsAtOnce = 3;
 
 /**
  * Selects due orders and archives them in chunks. The next chunk is selected while the previous one is
@@ -33,7 +29,6 @@ export const selectAndArchive = async (
   context: RunContext,
   selection: Selection,
   folder: string,
-  collect: Collect,
 ): Promise<void> => {
   const { deps, run } = context;
   // If archiving one chunk of orders fails, the selection of the next is aborted.
@@ -59,7 +54,7 @@ export const selectAndArchive = async (
   const { onPage } = sink;
   const orders = selectOrders(deps.table, { ...selection, segments: deps.segments, from, signal, onPage });
   await inChunks(context, orders, { sink, failed }, async (chunk, position) => {
-    await archiveChunk(context, chunk, collect);
+    await archiveChunk(context, chunk);
     if (isResumable && position !== undefined) await saveScan(deps.pool, run.table, position);
   });
   if (isWhole) await saveScan(deps.pool, run.table, null);
@@ -115,19 +110,18 @@ const inChunks = async (
   }
 };
 
-const archiveChunk = async (
-  context: RunContext,
-  { windows, again }: Chunk,
-  collect: Collect,
-): Promise<void> => {
-  await mapSettled(windows, windowsAtOnce, async (stages) => {
-    await collect(archiveWindow(context, stages));
-    for (const stage of stages) await removeStage(stage);
+const archiveChunk = async (context: RunContext, { windows, again }: Chunk): Promise<void> => {
+  const filled = windows.filter((stages) => stages.length > 0);
+  const ordersOf = (stages: readonly Stage[]): number => sumOf(stages, ({ orders }) => orders.ids.length);
+
+  await mapSettled(groupSmall(filled, ordersOf, context.deps.limits), groupsAtOnce, async (group) => {
+    await archiveWindows(context, group);
+    for (const stage of group.flat()) await removeStage(stage);
   });
-  await archiveAgain(context, again, collect);
+  await archiveAgain(context, again);
 };
 
-const archiveAgain = async (context: RunContext, again: AlreadyArchived, collect: Collect): Promise<void> => {
+const archiveAgain = async (context: RunContext, again: AlreadyArchived): Promise<void> => {
   const { deps, run } = context;
   if (again.size === 0) return;
   for (const [batchId, positions] of again) {
@@ -144,5 +138,8 @@ const archiveAgain = async (context: RunContext, again: AlreadyArchived, collect
     context.counts.again += positions.length;
   }
   const open = await openBatches(deps.pool, sourceOf(run.table));
-  for (const batch of open) if (again.has(batch.batchId)) await collect(resumeBatch(context, batch));
+  await resumeBatches(
+    context,
+    open.filter(({ batchId }) => again.has(batchId)),
+  );
 };

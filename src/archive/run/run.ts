@@ -18,9 +18,9 @@ import { listedOutdated } from '../table/outdated-versions.ts';
 import { archivedOrdersDefinition, archivedOrdersTable } from '../table/schema.ts';
 import { openLocalCopies } from '../writing/compact.ts';
 import type { ArchiveDeps, ArchiveRequest, Limits, Report } from '../writing/dependencies.ts';
-import { VerificationError } from '../writing/verify.ts';
+import type { VerificationError } from '../writing/verify.ts';
 import { openRebuilder } from '../writing/verify-pool.ts';
-import { type RunContext, resumeBatch } from './batch.ts';
+import { type RunContext, resumeBatches } from './batch.ts';
 import { selectAndArchive } from './chunks.ts';
 import { archiveDeskOrders } from './desk-orders.ts';
 import { batchUnverifiedNotice, deletionsRefusedNotice, lookupNotUpdatedNotice } from './notices.ts';
@@ -28,7 +28,7 @@ import { remapArchived } from './remap.ts';
 import { selectionOf } from './selection.ts';
 
 /**
- * Default sizes of a batch (one file and one commit) and of a chunk (the orders staged on disk before they
+ * Default sizes of a batch (one file and one signature) and of a chunk (the orders staged on disk before they
  * are archived). For 100,000 orders of 1.2 KB, the ids and hashes take about 20 MB of memory, and the Parquet
  * file a few dozen MB at most. Larger chunks would give fewer files, which compaction achieves anyway, but
  * would reduce the overlap between selecting and archiving.
@@ -168,6 +168,7 @@ const archiveAll = async (
     remove: openSerialQueue(),
   };
   const { signal } = request;
+  const faults: VerificationError[] = [];
   const context: RunContext = {
     deps,
     run,
@@ -177,25 +178,17 @@ const archiveAll = async (
     counts,
     knownNames,
     usedIdKinds: [],
-    signal,
-  };
-  const faults: VerificationError[] = [];
-  const collect = async (work: Promise<void>): Promise<void> => {
-    try {
-      await work;
-    } catch (error) {
-      // A verification failure in one area and month does not stop the others from being archived.
-      if (!(error instanceof VerificationError)) throw error;
+    onFault: (error) => {
       faults.push(error);
       deps.report?.notice?.(batchUnverifiedNotice({ cause: error.message }));
-    }
+    },
+    signal,
   };
   try {
     // An index that cannot be used stops the run before the pending deletions of earlier runs.
     const selection = await selectionOf(deps, request, run.at);
-    for (const batch of await openBatches(deps.pool, sourceOf(run.table)))
-      await collect(resumeBatch(context, batch));
-    await selectAndArchive(context, selection, folder, collect);
+    await resumeBatches(context, await openBatches(deps.pool, sourceOf(run.table)));
+    await selectAndArchive(context, selection, folder);
     if (deps.mapping) await recordTableKey(deps.pool, run.table, deps.mapping);
     if (counts.changed > 0 && counts.removed === 0) deps.report?.notice?.(deletionsRefusedNotice());
     await remapArchived(context);

@@ -10,6 +10,7 @@ import {
   type DataFile,
   ensureTable,
   type FencedDeps,
+  fileColumn,
   findTable,
   importDataFile,
   inGroups,
@@ -126,12 +127,9 @@ const collectKeys = async (
 ): Promise<void> => {
   const batch = plan.files;
   using held = await files.holdScan(batch);
-  const orders = batch.map(
-    (file, at) =>
-      `SELECT ${first + at} AS arquivo, ordem_id, contrato_id, cliente_requisitante_id, cliente_participante_id,
-           ${deskKeySql} AS desk_key
-         FROM ${scanSql({ ...plan, files: [file] }, held.localPath)}`,
-  );
+  const orders = `SELECT ${fileColumn} AS arquivo, ordem_id, contrato_id, cliente_requisitante_id, cliente_participante_id,
+      ${deskKeySql} AS desk_key
+    FROM ${scanSql(plan, held.localPath, { positions: true, firstFile: first })}`;
   const keys = orderKeyKinds.map(
     (kind) =>
       `SELECT ${quoteText(kind)} AS tipo, ${hashSql('k')} AS chave, arquivo
@@ -139,7 +137,7 @@ const collectKeys = async (
   );
   await connection.run(
     `INSERT INTO lookup_keys
-       WITH orders AS MATERIALIZED (${orders.join(' UNION ALL ')})
+       WITH orders AS MATERIALIZED (${orders})
        SELECT DISTINCT tipo, chave, arquivo FROM (${keys.join(' UNION ALL ')})
        UNION ALL
        SELECT 'arquivo', NULL, unnest(range(${first}, ${first + batch.length}))`,

@@ -4,7 +4,7 @@ import { itemOf } from '../items/row-codec.ts';
 import { deskSource } from '../journal/batches.ts';
 import type { ArchivedVersion } from '../journal/versions.ts';
 import { currentFirst } from './current-version.ts';
-import { rowsOfFile, windowFiles } from './reader.ts';
+import { planWindows, rowsOfFile } from './reader.ts';
 import { archivedOrdersTable } from './schema.ts';
 
 /**
@@ -23,7 +23,8 @@ export async function* readVersions(
   for (const [first, ...more] of windows.values()) {
     if (!first) continue;
     const wanted = new Map([first, ...more].map((each) => [`${each.orderId}\n${each.hash}`, each]));
-    for (const file of await windowFiles(lake, table, first)) {
+    const filesIn = await planWindows(lake, table, [first]);
+    for (const file of filesIn(first)) {
       if (wanted.size === 0) break;
       for await (const rows of rowsOfFile(lake.store, file)) {
         for (const row of rows) {

@@ -56,7 +56,7 @@ export type Report = {
 };
 
 export type Limits = {
-  /** Maximum orders and bytes per batch, which is one file and one commit. */
+  /** Maximum orders and bytes per batch, which is one file and one signature. */
   readonly batchOrders: number;
   readonly batchBytes: number;
   /**

@@ -6,7 +6,7 @@ import {
   type DataFile,
   importDataFile,
   type Lake,
-  projectToTable,
+  projectKnownColumns,
   type Table,
 } from '../../lake/lake.ts';
 import { type DuckSession, quoteText } from '../../platform/duckdb/session.ts';
@@ -34,6 +34,8 @@ const stagedRelation = (stage: Stage): string => {
     quote = '', escape = '', comment = '', new_line = '\\n', nullstr = '${nullMark}', strict_mode = false,
     max_line_size = ${line}, buffer_size = ${buffer})`;
 };
+
+const rowColumns = new Set<string>(stagedColumns.filter((name) => name !== 'plain'));
 
 const rowsSql = (stage: Stage, archivedAt: Date): string => {
   const text = (name: string): string => `if(plain = '1', ${name}, url_decode(${name})) AS ${name}`;
@@ -63,10 +65,11 @@ export const writeStage = async (
   const local = join(session.folder, `${randomUUID()}.parquet`);
   const isLong = stage.longestLine > longLine;
   const { connection } = session;
+  const rows = projectKnownColumns(table, `(${rowsSql(stage, archivedAt)})`, rowColumns);
   if (isLong) await connection.run('SET threads = 1');
   try {
     await connection.run(
-      `COPY (${await projectToTable(connection, table, `(${rowsSql(stage, archivedAt)})`)} ORDER BY cliente_requisitante_id, data_criacao)
+      `COPY (${rows} ORDER BY cliente_requisitante_id, data_criacao)
        TO ${quoteText(local)} (${copyOptions(table, { rowGroupSize })}, ROW_GROUP_SIZE_BYTES '${rowGroupBytes}')`,
     );
     const partition = [monthNumber(stage.month), stage.areaId];

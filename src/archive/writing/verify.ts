@@ -1,4 +1,4 @@
-import { type Lake, loadTable } from '../../lake/lake.ts';
+import { type Lake, loadTable, type ScanFile } from '../../lake/lake.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { type PublicJwks, publicJwks, type SigningKeys } from '../../platform/security/signing-keys.ts';
@@ -13,7 +13,7 @@ import { type Outcome, openOutcomes, type Receipts, receiptsOf, saltBytes } from
 import { merkleRoot } from '../receipts/merkle.ts';
 import { leafOf, readStatement, type Statement, signStatement } from '../receipts/receipt.ts';
 import type { ArchivedRow } from '../table/parquet-reader.ts';
-import { rowsOfFile, windowFiles } from '../table/reader.ts';
+import { planWindows, rowsOfFile } from '../table/reader.ts';
 import { archivedOrdersTable } from '../table/schema.ts';
 import type { Rebuilder } from './verify-pool.ts';
 import type { RebuiltRows } from './verify-rows.ts';
@@ -52,24 +52,25 @@ export class VerificationError extends ExpectedError {
   }
 }
 
-type VerifyDeps = { readonly lake: Lake; readonly db: Db };
-
 /** Returns a batch's own files, or all files of its areas and months if its rows have been rewritten. */
-export const batchFiles = async (
-  lake: Lake,
-  batch: Batch,
-): Promise<Awaited<ReturnType<typeof windowFiles>>> => {
-  const table = await loadTable(lake, archivedOrdersTable);
-  const live = (
-    await Promise.all(windowsOf([batch]).map((window) => windowFiles(lake, table, window)))
-  ).flat();
-  const own = live.filter(({ path }) => batch.files.includes(path));
-  return own.length > 0 && own.length === batch.files.length ? own : live;
+export type BatchFiles = (batch: Batch) => ScanFile['file'][];
+
+type VerifyDeps = { readonly lake: Lake; readonly db: Db; readonly filesOf: BatchFiles };
+
+/** Finds the files of these batches in the table's current metadata. */
+export const planBatches = async (lake: Lake, batches: readonly Batch[]): Promise<BatchFiles> => {
+  const filesIn = await planWindows(lake, await loadTable(lake, archivedOrdersTable), windowsOf(batches));
+
+  return (batch) => {
+    const live = windowsOf([batch]).flatMap(filesIn);
+    const own = live.filter(({ path }) => batch.files.includes(path));
+    return own.length > 0 && own.length === batch.files.length ? own : live;
+  };
 };
 
-async function* batchRows(lake: Lake, batch: Batch): AsyncGenerator<ArchivedRow[]> {
+async function* batchRows({ lake, filesOf }: VerifyDeps, batch: Batch): AsyncGenerator<ArchivedRow[]> {
   const archivedAt = batch.archivedAt.getTime();
-  for (const file of await batchFiles(lake, batch)) {
+  for (const file of filesOf(batch)) {
     for await (const rows of rowsOfFile(lake.store, file)) {
       yield rows.filter((row) => row.arquivado_em.getTime() === archivedAt);
     }
@@ -125,10 +126,10 @@ const isSameHash = (one: Uint8Array, at: number, other: Buffer, position: number
  * @throws VerificationError
  */
 export const verifyBatch = async (
-  { lake, db, rebuilder }: VerifyDeps & { rebuilder: Rebuilder },
+  { lake, db, filesOf, rebuilder }: VerifyDeps & { rebuilder: Rebuilder },
   batch: Batch,
 ): Promise<{ receipts: Receipts; root: Buffer }> => {
-  const files = await batchFiles(lake, batch);
+  const files = filesOf(batch);
   const receipts = await receiptsOf(db, batch.batchId);
   const compared = comparison(batch, receipts);
   for (const file of files) await rebuilder.rebuild(lake.store, file, compared.take);
@@ -253,7 +254,7 @@ export async function* verifiedOrders(
   const partOf = (block: Buffer, position: number, size: number): string =>
     block.toString('hex', position * size, (position + 1) * size);
   let found: VerifiedOrder[] = [];
-  for await (const rows of batchRows(deps.lake, batch)) {
+  for await (const rows of batchRows(deps, batch)) {
     for (const row of rows) {
       const { ordem_id: orderId } = row;
       const position = open.get(orderId);

@@ -86,12 +86,13 @@ export const projectToTable = async (
   connection: DuckDBConnection,
   table: Pick<Table, 'metadata'>,
   relation: string,
-): Promise<string> => projection(table, relation, await columnsOf(connection, relation));
+): Promise<string> => projectKnownColumns(table, relation, await columnsOf(connection, relation));
 
-const projection = (
+/** Like `projectToTable`, for a relation whose column names are known. */
+export const projectKnownColumns = (
   table: Pick<Table, 'metadata'>,
   relation: string,
-  given: ReadonlyMap<string, string>,
+  given: Pick<ReadonlySet<string>, 'has'>,
 ): string => {
   const columns = currentSchema(table.metadata).fields.map(({ name, type, required }) => {
     if (!given.has(name) && required) throw new Error(`the required column ${name} is missing`);
@@ -210,7 +211,7 @@ const checkedProjection = async (
     }
     requireSafeCast(field, type);
   }
-  return projection(table, relation, given);
+  return projectKnownColumns(table, relation, given);
 };
 
 const requireSafeCast = (field: Field, given: string): void => {

@@ -1,6 +1,6 @@
 // @module-tag slow
 
-import { writeFile } from 'node:fs/promises';
+import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { archivedRows, order } from '../../../test/archive/test-archive.ts';
@@ -9,7 +9,8 @@ import { openSnapshots, type Snapshots } from '../../../test/recovery/snapshots.
 import { withArchive } from '../../archive/dependencies.ts';
 import { archiveOrders } from '../../archive/run/run.ts';
 import { archivedOrdersTable } from '../../archive/table/schema.ts';
-import { rootsFolder } from '../../archive/writing/verify.ts';
+import type { Failpoint } from '../../archive/writing/dependencies.ts';
+import { rootKey, rootsFolder } from '../../archive/writing/verify.ts';
 import { commit, loadTable } from '../../lake/lake.ts';
 import { orderStore } from '../../orders/store/archived.ts';
 
@@ -28,15 +29,19 @@ afterEach(async () => {
 const archivedIds = async (): Promise<string[]> =>
   (await site.withLake(archivedRows)).map((row) => row.ordem_id).sort();
 
-const killRunAfterCommit = async (): Promise<void> => {
-  await site.dynamo.load([order('a1')]);
+const killRunAt = async (killedAt: Failpoint): Promise<void> => {
   const failpoint = (point: string): void => {
-    if (point === 'after-commit') throw new Error('killed');
+    if (point === killedAt) throw new Error('killed');
   };
   const run = withArchive(site.context(), (deps) =>
     archiveOrders({ ...deps, orderStore, failpoint }, deps.request),
   );
   await expect(run).rejects.toThrow('killed');
+};
+
+const killRunAfterCommit = async (): Promise<void> => {
+  await site.dynamo.load([order('a1')]);
+  await killRunAt('after-commit');
 };
 
 /** Adds an empty snapshot, since the newest never expires, and lets the others expire. */
@@ -52,6 +57,40 @@ const expireSnapshots = async (): Promise<void> => {
 };
 
 const reconciliation = ['database', 'restored', '--reason', 'test'];
+
+describe('archive batches that share a commit', () => {
+  it.each(['with', 'without'])(
+    'a restore %s the journal recovers the signed batch, and undoes only the unsigned ones',
+    async (journal) => {
+      await site.dynamo.load([order('old')]);
+      await site.lastro('archive', 'run');
+      const restore = await snapshots.take();
+
+      await site.dynamo.load(['A', 'B', 'C'].map((id) => order(id, { area_id: { S: id } })));
+      await killRunAt('after-publish');
+      const { rows } = await site
+        .pool()
+        .query("SELECT batch_id, snapshot_id FROM archive_batches WHERE area_id IN ('A', 'C')");
+      expect(rows).toMatchObject([{}, { snapshot_id: rows[0].snapshot_id }]);
+      await site.withLake(async ({ store }) => {
+        for (const row of rows) await store.remove(rootKey(row.batch_id));
+      });
+
+      await restore();
+      if (journal === 'without') {
+        await rm(join(site.folder, 'store/journal'), { recursive: true });
+        await site.pool().query('DELETE FROM journal_segments; UPDATE recovery_state SET journal_url = NULL');
+      }
+
+      expect(await site.lastro(...reconciliation)).toMatchObject({
+        reconciliation: { archive: { batches: 1, undoneBatches: 2 } },
+      });
+      expect(await archivedIds()).toEqual(['B', 'old']);
+      expect(await site.lastro('archive', 'run')).toMatchObject({ archived: 2, removed: 3 });
+      expect(await archivedIds()).toEqual(['A', 'B', 'C', 'old']);
+    },
+  );
+});
 
 describe('an archive batch whose Iceberg snapshot has expired', () => {
   it.each(['before', 'after'])(

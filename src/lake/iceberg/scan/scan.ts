@@ -99,6 +99,15 @@ export const planFiles = async (
   };
 };
 
+/** Prunes a plan with a further filter, without reading its manifests again. */
+export const narrowPlan = (plan: ScanPlan, filter: Predicate): ScanPlan => {
+  const conditions = bindPredicate(plan.schema, filter);
+  const files = plan.files.filter(({ file }) =>
+    fileMayMatch(file, specColumns(plan.table.metadata, file.specId), conditions),
+  );
+  return { ...plan, files };
+};
+
 const chosenSnapshot = (metadata: TableMetadata, options: ScanOptions): Snapshot | null => {
   if (options.snapshotId !== undefined && options.at !== undefined) {
     throw new Error('specify either a snapshot or a timestamp, not both');
