@@ -26,7 +26,7 @@ export type Binning = {
  * The information value and default rate of every possible bin, made of the fine bands `from`..`to`
  * (exclusive). The information value is NaN if the bin has too few applicants.
  */
-type Candidates = { readonly value: Float64Array; readonly rate: Float64Array };
+type Candidates = { readonly value: Float64Array; readonly rate: Float64Array; readonly size: number };
 
 const candidatesOf = (bands: readonly Band[], total: Band, minShare: number, penalty: number): Candidates => {
   const size = bands.length + 1;
@@ -45,11 +45,62 @@ const candidatesOf = (bands: readonly Band[], total: Band, minShare: number, pen
       rate[from * size + to] = bad / (good + bad);
     }
   }
-  return { value, rate };
+  return { value, rate, size };
 };
 
 const inOrder = (trend: Trend, before: number, after: number): boolean =>
   trend === 'any' || (trend === 'rising' ? after > before : after < before);
+
+/**
+ * The state of the search at one number of bins, by the last bin's bands `from`..`to`. `values` holds the highest total
+ * information value, net of penalties, of at most that many bins. `starts` holds the start of the preceding bin, or
+ * `noGain` if fewer bins do as well.
+ */
+type Step = { readonly values: Float64Array; readonly starts: Int32Array };
+
+const noGain = -1;
+
+const firstStep = ({ value, size }: Candidates): Step => {
+  const values = new Float64Array(size * size).fill(Number.NEGATIVE_INFINITY);
+  values.set(value.subarray(0, size).map((each) => (Number.isNaN(each) ? Number.NEGATIVE_INFINITY : each)));
+  return { values, starts: new Int32Array(size * size).fill(noGain, size) };
+};
+
+/** Appends one bin to each binning that gained in the previous step. The others were extended in earlier steps. */
+const nextStep = ({ value, rate, size }: Candidates, trend: Trend, fewer: Step): Step | undefined => {
+  const values = fewer.values.slice();
+  const starts = new Int32Array(size * size).fill(noGain);
+  let hasGained = false;
+
+  for (let from = 1; from < size - 1; from++) {
+    for (let start = 0; start < from; start++) {
+      const preceding = start * size + from;
+      if (fewer.starts[preceding] === noGain) continue;
+
+      const valueBefore = fewer.values[preceding] as number;
+      const rateBefore = rate[preceding] as number;
+      for (let at = from * size + from + 1; at < (from + 1) * size; at++) {
+        const joined = valueBefore + (value[at] as number);
+        if (joined > (values[at] as number) && inOrder(trend, rateBefore, rate[at] as number)) {
+          values[at] = joined;
+          starts[at] = start;
+          hasGained = true;
+        }
+      }
+    }
+  }
+  return hasGained ? { values, starts } : undefined;
+};
+
+const search = (candidates: Candidates, trend: Trend, maxBins: number): Binning => {
+  const steps: Step[] = [];
+  let step: Step | undefined = firstStep(candidates);
+  while (step) {
+    steps.push(step);
+    step = steps.length < maxBins ? nextStep(candidates, trend, step) : undefined;
+  }
+  return traceBack(steps, candidates.size - 1);
+};
 
 /**
  * Merges adjacent bands into the bins with the highest information value that satisfy the rules. The search
@@ -58,45 +109,18 @@ const inOrder = (trend: Trend, before: number, after: number): boolean =>
  */
 export const bestBins = (bands: readonly Band[], total: Band, rules: BinningRules = {}): Binning => {
   const { trend = 'monotone', minShare = 0.03, maxBins = 12, penalty = 0 } = rules;
-  if (trend === 'monotone') {
-    const rising = bestBins(bands, total, { ...rules, trend: 'rising' });
-    const falling = bestBins(bands, total, { ...rules, trend: 'falling' });
-    return rising.value >= falling.value ? rising : falling;
-  }
-  const last = bands.length;
-  const size = last + 1;
-  const { value, rate } = candidatesOf(bands, total, minShare, penalty);
-  // best[k][from, to] is the highest total information value, net of penalties, of k + 1 bins whose last bin
-  // covers the bands from..to. before[k] holds the start of the preceding bin.
-  const best = [value.map((each, at) => (at < size ? each : Number.NaN))];
-  const before = [new Int32Array(size * size)];
-  for (let k = 1; k < maxBins; k++) {
-    const [values, starts] = [new Float64Array(size * size).fill(Number.NaN), new Int32Array(size * size)];
-    const fewer = best[k - 1] as Float64Array;
-    for (let from = k; from < last; from++) {
-      for (let to = from + 1; to <= last; to++) {
-        const at = from * size + to;
-        const own = value[at] as number;
-        if (Number.isNaN(own)) continue;
-        for (let start = k - 1; start < from; start++) {
-          const joined = (fewer[start * size + from] as number) + own;
-          if (Number.isNaN(joined) || joined <= (values[at] as number)) continue;
-          if (!inOrder(trend, rate[start * size + from] as number, rate[at] as number)) continue;
-          values[at] = joined;
-          starts[at] = start;
-        }
-      }
-    }
-    best.push(values);
-    before.push(starts);
-  }
-  return traceBack(best, before, last);
+  const candidates = candidatesOf(bands, total, minShare, penalty);
+  if (trend !== 'monotone') return search(candidates, trend, maxBins);
+
+  const rising = search(candidates, 'rising', maxBins);
+  const falling = search(candidates, 'falling', maxBins);
+  return rising.value >= falling.value ? rising : falling;
 };
 
-const traceBack = (best: readonly Float64Array[], before: readonly Int32Array[], last: number): Binning => {
+const traceBack = (steps: readonly Step[], last: number): Binning => {
   const size = last + 1;
   let found = { value: Number.NEGATIVE_INFINITY, k: 0, from: 0 };
-  for (const [k, values] of best.entries()) {
+  for (const [k, { values }] of steps.entries()) {
     for (let from = 0; from < last; from++) {
       const value = values[from * size + last] as number;
       if (value > found.value) found = { value, k, from };
@@ -104,7 +128,7 @@ const traceBack = (best: readonly Float64Array[], before: readonly Int32Array[],
   }
   const starts = [found.from];
   for (let [k, from, to] = [found.k, found.from, last]; k > 0; k--) {
-    const start = (before[k] as Int32Array)[from * size + to] as number;
+    const start = (steps[k] as Step).starts[from * size + to] as number;
     starts.unshift(start);
     [from, to] = [start, from];
   }

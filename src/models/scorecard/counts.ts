@@ -16,6 +16,12 @@ export const totalOf = (bands: readonly Band[]): Band => ({
 
 export const peopleOf = ({ good, bad }: Band): number => good + bad;
 
+/**
+ * A value that fewer applicants have is rare, and its own default rate is mostly noise. Rare categories are pooled
+ * into one band.
+ */
+export const rarePeople = 50;
+
 export type ScoredBand = Band & { readonly score: number };
 
 /** Sums the counts per score, lowest (riskiest) score first. */

@@ -24,7 +24,11 @@ const fixedRandom = (): Random => {
 
 /** Draws from a binomial distribution, by its normal approximation if there are many trials. */
 const binomial = (trials: number, chance: number, random: Random): number => {
-  if (trials < 200) return Array.from({ length: trials }, random).filter((draw) => draw < chance).length;
+  if (trials < 200) {
+    let successes = 0;
+    for (let trial = 0; trial < trials; trial++) successes += Number(random() < chance);
+    return successes;
+  }
 
   const normal = sum(Array.from({ length: 12 }, random)) - 6;
   return Math.round(trials * chance + normal * Math.sqrt(trials * chance * (1 - chance)));

@@ -2,8 +2,9 @@ import { allRows } from '../../platform/duckdb/session.ts';
 import { type Algorithm, currentAlgorithm } from './algorithm.ts';
 import { type BinnedCharacteristic, coarseBins, exclusionOf } from './coarse-bins.ts';
 import { type Band, expectedDivergence, totalOf } from './counts.ts';
-import { type BinnedVariable, fineBands, type Sample } from './fine-bands.ts';
+import { type BinnedVariable, fineBands } from './fine-bands.ts';
 import { correlationsOf, fitLogistic, type GroupedRows } from './logistic.ts';
+import type { Sample } from './sample.ts';
 import { binSql } from './score-sql.ts';
 import { pointsOfOdds, pointsPerOdds, type Scorecard } from './scorecard.ts';
 
@@ -81,17 +82,11 @@ export const describeVariables = async (
   algorithm: Algorithm,
 ): Promise<FittedScorecard> => {
   const people = await effectivePeople(sample);
-  const characteristics: BinnedCharacteristic[] = [];
   // Splits are not penalised here, because detecting drift needs several bins, even in a variable that
   // predicts little.
-  for (const variable of variables)
-    characteristics.push(
-      coarseBins(variable, await fineBands(sample, variable, algorithm), {
-        people,
-        algorithm: 1,
-        isWeighted: sample.isWeighted,
-      }),
-    );
+  const context = { people, algorithm: 1, isWeighted: sample.isWeighted } as const;
+  const banded = await fineBands(sample, variables, algorithm);
+  const characteristics = banded.map(({ variable, fine }) => coarseBins(variable, fine, context));
   return {
     card: { base: 0, characteristics: characteristics.map((each) => ({ ...each, weight: 0 })) },
     candidates: characteristics.map(({ variable, value }) => ({ variable, iv: value, excluded: null })),
@@ -111,8 +106,7 @@ export const fitScorecard = async (
   const context = { people: await effectivePeople(sample), algorithm, isWeighted: sample.isWeighted };
   const candidates: Candidate[] = [];
   const chosen: BinnedCharacteristic[] = [];
-  for (const variable of variables) {
-    const fine = await fineBands(sample, variable, algorithm);
+  for (const { variable, fine } of await fineBands(sample, variables, algorithm)) {
     const binned = coarseBins(variable, fine, context);
     const excluded = exclusionOf(variable, binned, fine, context);
     candidates.push({ variable: variable.name, iv: binned.value, excluded });

@@ -3,8 +3,9 @@ import { allRows } from '../../platform/duckdb/session.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { messageOf } from '../../shared/errors.ts';
 import { inputsOf, type ModelDeclaration } from '../definition/declaration.ts';
-import { quantilesSql, type Sample } from '../scorecard/fine-bands.ts';
+import { quantilesSql } from '../scorecard/number-bands.ts';
 import { type OnnxModel, onnxInputNames } from '../scorecard/onnx.ts';
+import { type Sample, stacked } from '../scorecard/sample.ts';
 import { valueSql } from '../scorecard/score-sql.ts';
 import type { Person } from '../scorecard/scorecard.ts';
 import type { Artefact } from './artefact.ts';
@@ -61,7 +62,7 @@ export const importedModelOf = ({ onnx }: Artefact): ImportedModel | undefined =
 const usualSql = (variable: string, kind: 'number' | 'category', sample: Sample): string => {
   const value = valueSql(variable, kind);
   return kind === 'number'
-    ? `SELECT quantis[1] AS usual FROM (${quantilesSql(sample, value, [0.5])})`
+    ? `SELECT quantis[1] AS usual FROM (${quantilesSql(stacked(sample, [value]), [0.5])})`
     : `SELECT ${value} AS usual FROM ${sample.relation} WHERE ${value} IS NOT NULL GROUP BY 1 ORDER BY sum(_amostra) DESC, 1 LIMIT 1`;
 };
 

@@ -84,7 +84,7 @@ test('automatic bins start from the bands of the same rows repeated', async () =
   const { connection } = session;
   await connection.run(`CREATE TABLE t AS SELECT (i * 7919 % 1009)::DOUBLE AS x, i % 7 = 0 AS _mau,
     (1 + (x > 600)::INT * 3)::DECIMAL(24, 3) AS _amostra, _amostra AS _peso FROM range(2000) AS r (i)`);
-  const bandsOf = (sample) => fineBands({ connection, ...sample }, { name: 'x', kind: 'number' }, 4);
+  const bandsOf = (sample) => fineBands({ connection, ...sample }, [{ name: 'x', kind: 'number' }], 4);
 
   expect(await bandsOf({ relation: 't', isWeighted: true })).toEqual(
     await bandsOf({ relation: '(SELECT x, _mau, 1 AS _peso FROM t JOIN range(4) AS r (i) ON i < _peso)' }),
