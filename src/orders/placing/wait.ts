@@ -1,7 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { z } from 'zod';
+import { type Db, prepared } from '../../platform/postgres/pool.ts';
 import type { Reader } from '../callers.ts';
 import type { OrdersDeps } from '../dependencies.ts';
+import { fromStatusEnvelope, type WaitReason } from '../model.ts';
 import { getOrder } from '../view/find-orders.ts';
 import type { OrderView } from '../view/view.ts';
 
@@ -16,8 +18,21 @@ export const waitQuery = z.object({
     .describe(`Seconds to wait for the decision. More than ${maxWaitSeconds} counts as ${maxWaitSeconds}.`),
 });
 
-const isReady = ({ status, waiting }: OrderView): boolean =>
-  status === 'completed' || status === 'failed' || waiting?.reason === 'needs_review';
+const isReady = (status: OrderView['status'], waitReason: WaitReason | null | undefined): boolean =>
+  status === 'completed' || status === 'failed' || waitReason === 'needs_review';
+
+const progressSql = prepared(
+  'orders.progress',
+  'SELECT first_status, wait_reason FROM order_states WHERE envelope_id = $1',
+);
+
+/** Reads only the order's status, because building the whole order costs many times as much. */
+const isPending = async (db: Db, orderKey: string): Promise<boolean> => {
+  const { rows } = await db.query<{ first_status: string; wait_reason: WaitReason | null }>(
+    progressSql([orderKey]),
+  );
+  return rows.some((row) => !isReady(fromStatusEnvelope(row.first_status), row.wait_reason));
+};
 
 /**
  * Polls a new order until it is decided or needs a review. Returns null if the time runs out first, or the
@@ -37,8 +52,10 @@ export const waitForDecision = async (
     await sleep(Math.min(pauseMs, leftMs));
 
     // The order is already stored. An error response would make the client place it again.
+    if (await isPending(deps.db, orderKey).catch(() => false)) continue;
+
     const order = await getOrder(deps, reader, orderKey).catch(() => null);
-    if (!order || isReady(order)) return order;
+    if (!order || isReady(order.status, order.waiting?.reason)) return order;
   }
   return null;
 };
