@@ -1,48 +1,19 @@
-import type { SerialQueue } from '../../platform/concurrency.ts';
-import type { DuckSession } from '../../platform/duckdb/session.ts';
 import * as ledger from '../../platform/ledger/ledger.ts';
 import { preparing, transaction } from '../../platform/postgres/pool.ts';
 import { publicJwks } from '../../platform/security/signing-keys.ts';
 import { messageOf } from '../../shared/errors.ts';
 import type { Notice } from '../../shared/notice.ts';
 import { plainCount } from '../../shared/wording/counted.ts';
-import type { IdKinds } from '../items/party-ids.ts';
 import { type Batch, finishBatch, openBatches, requireBatches } from '../journal/batches.ts';
-import { type ArchiveRun, type Counts, restartWindow, sourceOf, startWindow } from '../journal/runs.ts';
-import type { ArchiveDeps } from '../writing/dependencies.ts';
+import { restartWindow, sourceOf, startWindow } from '../journal/runs.ts';
 import type { Stage } from '../writing/staging.ts';
 import { type BatchFiles, planBatches, VerificationError, verifiedOrders } from '../writing/verify.ts';
-import type { Rebuilder } from '../writing/verify-pool.ts';
 import { commitStages, type StagedBatch } from './commit-stages.ts';
+import type { RunContext } from './context.ts';
 import { removeVerified } from './delete.ts';
 import { groupSmall } from './groups.ts';
 import { deletionAwaitsReplicationNotice } from './notices.ts';
 import { type Failed, proveBatches } from './prove-batches.ts';
-
-/** What the steps of a run share. */
-export type RunContext = {
-  readonly deps: ArchiveDeps;
-  readonly run: ArchiveRun;
-  /** The DuckDB session, opened lazily because most small runs have nothing to write. */
-  readonly session: () => Promise<DuckSession>;
-  readonly rebuilder: Rebuilder;
-  /**
-   * One queue for each step (DuckDB write, commit, verification, DynamoDB deletion), so that a step handles
-   * one group of batches at a time.
-   */
-  readonly queues: Readonly<Record<'write' | 'commit' | 'verify' | 'remove', SerialQueue>>;
-  readonly counts: Counts;
-  /**
-   * The attribute names of the orders seen in this run. An order that gains one of them after it was read is
-   * not deleted from DynamoDB.
-   */
-  readonly knownNames: Set<string>;
-  /** How the ids of each page of orders were read, if it had any to archive. */
-  readonly usedIdKinds: IdKinds[];
-  /** Records a failed verification, which does not stop the other areas and months from being archived. */
-  readonly onFault: (error: VerificationError) => void;
-  readonly signal: AbortSignal;
-};
 
 /**
  * Archives the staged orders of some areas and months together: write Parquet, commit, verify, delete from DynamoDB.

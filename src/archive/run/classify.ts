@@ -18,7 +18,7 @@ import { tableKinds } from '../table/id-kinds.ts';
 import { archivedOrdersTable } from '../table/schema.ts';
 import type { ArchiveDeps } from '../writing/dependencies.ts';
 import { openStage, type Stage, type Stager, stagedOrder } from '../writing/staging.ts';
-import type { RunContext } from './batch.ts';
+import type { RunContext } from './context.ts';
 import { compareWithArchived } from './earlier-version.ts';
 import { completeWrites } from './partial-writes.ts';
 import { openWarnings } from './warnings.ts';

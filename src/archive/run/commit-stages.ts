@@ -12,7 +12,7 @@ import { batchesSummary } from '../table/batch-removal.ts';
 import { archivedOrdersTable } from '../table/schema.ts';
 import { writeStage } from '../writing/parquet.ts';
 import type { Stage } from '../writing/staging.ts';
-import type { RunContext } from './batch.ts';
+import type { RunContext } from './context.ts';
 
 /** The staged orders of one batch, and the ledger interval of their area and month. */
 export type StagedBatch = { readonly stage: Stage; readonly intervalId: string };

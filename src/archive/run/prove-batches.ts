@@ -8,7 +8,7 @@ import { storeReceipts } from '../receipts/stored-receipts.ts';
 import { batchRemoval } from '../table/batch-removal.ts';
 import { archivedOrdersTable } from '../table/schema.ts';
 import { planBatches, publishRoot, statementOf, VerificationError, verifyBatch } from '../writing/verify.ts';
-import type { RunContext } from './batch.ts';
+import type { RunContext } from './context.ts';
 
 type Passed = { readonly batch: Batch; readonly receipts: Receipts; readonly root: Buffer };
 

@@ -20,7 +20,7 @@ import { archivedOrdersTable } from '../table/schema.ts';
 import { requireSameOrders } from '../writing/compact.ts';
 import { writeStage } from '../writing/parquet.ts';
 import { openStage, removeStage, type Stager, stagedOrder } from '../writing/staging.ts';
-import type { RunContext } from './batch.ts';
+import type { RunContext } from './context.ts';
 import { hasLeftItems, readLive } from './order-items.ts';
 import { countOrder, emptyTally, lostKeys, remapNotices, type Tally } from './remap-notices.ts';
 import { misplacedOrder, type Reading, type Remapped, remappedErasedRow, remappedRow } from './remap-row.ts';
