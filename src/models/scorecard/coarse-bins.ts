@@ -1,9 +1,9 @@
 import { sum } from '../../shared/sum.ts';
 import type { Algorithm } from './algorithm.ts';
+import type { BinnedVariable, FineBands } from './binned-variable.ts';
 import { type BinningRules, bestBins } from './binning.ts';
 import { type Band, divergence, expectedDivergence, peopleOf, totalOf, woe } from './counts.ts';
 import { outOfFoldEvidence } from './cross-validation.ts';
-import type { BinnedVariable, FineBands } from './fine-bands.ts';
 import type { Bin, BinRange, Characteristic } from './scorecard.ts';
 
 /** A variable in its final bins, before the regression gives it a weight and points. */

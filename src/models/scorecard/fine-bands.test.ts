@@ -1,7 +1,8 @@
 import { expect, test } from 'vitest';
 import { openDuckDb } from '../../platform/duckdb/session.ts';
 import { currentAlgorithm } from './algorithm.ts';
-import { type BinnedVariable, fineBands } from './fine-bands.ts';
+import type { BinnedVariable } from './binned-variable.ts';
+import { fineBands } from './fine-bands.ts';
 
 const variables: BinnedVariable[] = [
   { name: 'empty', kind: 'number' },

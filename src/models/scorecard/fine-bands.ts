@@ -1,33 +1,12 @@
 import { sum } from '../../shared/sum.ts';
 import type { Algorithm } from './algorithm.ts';
-import type { Trend } from './binning.ts';
+import type { BinnedVariable, FineBands } from './binned-variable.ts';
 import { type Band, peopleOf, rarePeople, totalOf } from './counts.ts';
 import { bandsOfNumbers } from './number-bands.ts';
 import { countValues, type Sample } from './sample.ts';
 import { valueSql } from './score-sql.ts';
-import type { BinRange, Characteristic, VariableKind } from './scorecard.ts';
+import type { BinRange } from './scorecard.ts';
 import { fold } from './spelling.ts';
-
-/** A variable's finest bands, ordered so that adjacent ones can be merged into bins. */
-export type FineBands = {
-  readonly bands: readonly (Band & { readonly range: BinRange })[];
-  /** The counts of each special code. These applicants are in no band. */
-  readonly special: readonly (Band & { readonly special: number })[];
-  readonly missing: Band;
-  readonly reading?: Pick<Characteristic, 'rare' | 'range' | 'spellings'>;
-};
-
-/**
- * How a variable is to be binned: its default-rate trend, special codes and manual bins, as declared in the
- * model definition.
- */
-export type BinnedVariable = {
-  readonly name: string;
-  readonly kind: VariableKind;
-  readonly trend?: Trend | undefined;
-  readonly special?: readonly number[] | undefined;
-  readonly bins?: readonly number[] | readonly (readonly string[])[] | undefined;
-};
 
 const bandOf = ({ good, bad }: Band, range: BinRange) => ({ good, bad, range });
 

@@ -1,8 +1,9 @@
 import { allRows } from '../../platform/duckdb/session.ts';
 import { type Algorithm, currentAlgorithm } from './algorithm.ts';
+import type { BinnedVariable } from './binned-variable.ts';
 import { type BinnedCharacteristic, coarseBins, exclusionOf } from './coarse-bins.ts';
 import { type Band, expectedDivergence, totalOf } from './counts.ts';
-import { type BinnedVariable, fineBands } from './fine-bands.ts';
+import { fineBands } from './fine-bands.ts';
 import { correlationsOf, fitLogistic, type GroupedRows } from './logistic.ts';
 import type { Sample } from './sample.ts';
 import { binSql } from './score-sql.ts';

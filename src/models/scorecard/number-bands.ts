@@ -1,7 +1,7 @@
 import { allRows, quoteText, type RowObject } from '../../platform/duckdb/session.ts';
 import type { Algorithm } from './algorithm.ts';
+import type { BinnedVariable, FineBands } from './binned-variable.ts';
 import { type Band, rarePeople, totalOf } from './counts.ts';
-import type { BinnedVariable, FineBands } from './fine-bands.ts';
 import { countBy, countValues, rowsByVariable, type Sample, stacked } from './sample.ts';
 import { doubleSql, isFillerSql, valueSql } from './score-sql.ts';
 
