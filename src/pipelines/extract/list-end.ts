@@ -13,6 +13,7 @@ import {
   type PagingFacts,
   requireNoLink,
 } from './pagination.ts';
+import { mayBeDefaultPage } from './shortfall.ts';
 
 /** Whether the previous page was shorter than an earlier one, and had no sign of more. */
 export const followsShortPage = (pagination: Pagination, state: PageState): boolean => {
@@ -31,10 +32,34 @@ const possibleTotalNotice = defineNotice({
 const pageRepeatedNotice = defineNotice({
   code: 'pipelines.page_repeated',
   harmlessBecause:
-    'The response has no sign of more records, and an API that returns everything at once answers in this way.',
+    'A repeated page that may be a full one stops the run. This one has no usual page size, or is known to be short.',
   message: ({ offset }: { offset: number }) =>
     `page 2 repeats page 1, so only its ${plainCount(offset, 'record was', 'records were')} loaded: if there are more, check the name of the page parameter`,
 });
+
+const repeatsFirstPage = (pagination: Pagination, state: PageState, page: Page): boolean =>
+  state.page === 1 && isRepeated(pagination, state, page);
+
+/**
+ * An API that ignores the page's parameters repeats its default page, just as others repeat the last page of a list.
+ * @throws PaginationLostError if the second page repeats the first, and both explanations fit
+ */
+export const refuseIgnoredPaging = (
+  pagination: Pagination,
+  state: PageState,
+  page: Page,
+  { knownSize = 0 }: PagingFacts,
+): void => {
+  const count = page.records.length;
+  const isKnownShort = pagination.ignoreCounts || count < knownSize;
+  if (isKnownShort || !repeatsFirstPage(pagination, state, page) || !mayBeDefaultPage(page)) {
+    return;
+  }
+
+  throw new PaginationLostError(
+    `page 2 repeats the ${count} records of page 1, so the API may ignore the page parameter: check its name, or add ignoreCounts: true to the pagination if nothing is missing`,
+  );
+};
 
 /** Returns a notice if a list that was accepted as ending with this page may have more records. */
 export const endNotice = (
@@ -46,7 +71,7 @@ export const endNotice = (
     const total = possibleTotal(page, page.records.length);
     return total ? noticeText(possibleTotalNotice({ total })) : undefined;
   }
-  return state.page === 1 && isRepeated(pagination, state, page)
+  return repeatsFirstPage(pagination, state, page)
     ? noticeText(pageRepeatedNotice({ offset: state.offset }))
     : undefined;
 };

@@ -22,7 +22,7 @@ import { PaginationLostError, PipelineError } from '../errors.ts';
 import { openTokens, type Tokens } from './client-credentials.ts';
 import { cursorHeaders } from './envelope.ts';
 import { type HttpResponse, Refusal, type Transport } from './http.ts';
-import { endNotice, followsShortPage, requireOnlyPage, whyPartial } from './list-end.ts';
+import { endNotice, followsShortPage, refuseIgnoredPaging, requireOnlyPage, whyPartial } from './list-end.ts';
 import { buildRequest } from './page-request.ts';
 import {
   hasMoved,
@@ -297,6 +297,7 @@ const acceptPage = (
     };
     const shortfall = partial ? undefined : shortfallOf(source.pagination, read);
     if (shortfall) throw new PaginationLostError(shortfall);
+    refuseIgnoredPaging(pagination, state, response, { knownSize });
     return { response, records, partial, notice: endNotice(source.pagination, state, response) };
   } catch (error) {
     throw error instanceof PaginationLostError ? new Refusal('incomplete', error.message) : error;

@@ -88,7 +88,7 @@ describe('a server that caps pages at 100 records', () => {
   });
 
   it('a run says that its second page repeats the first, and fails if the response states a higher total', async () => {
-    api = () => jsonResponse({ data: ids(25) });
+    api = () => jsonResponse({ data: ids(23) });
     expect((await run(make(pages)))?.report.notices).toEqual([
       expect.stringContaining('page 2 repeats page 1'),
     ]);
@@ -98,6 +98,19 @@ describe('a server that caps pages at 100 records', () => {
       expect(await run(make(source))).toMatchObject(
         failure('25 records were read, but "paginacao.totalRegistros" is 704'),
       );
+  });
+
+  it('a repeated first page with a usual page size fails, unless the response or the definition says that it is all', async () => {
+    api = () => jsonResponse({ data: ids(20) });
+    expect(await run(make(pages))).toMatchObject(failure('the API may ignore the page parameter'));
+
+    const declared = { ...pages, pagination: { ...pages.pagination, ignoreCounts: true } };
+    expect(await run(make(declared))).toMatchObject({ report: { added: 20 } });
+
+    for (const envelope of [{ total: 20 }, { per_page: 200 }]) {
+      api = () => jsonResponse({ ...envelope, data: ids(20) });
+      expect(await run(make(pages))).toMatchObject({ report: { added: 20 } });
+    }
   });
 
   it('pagination fails if a page smaller than requested is followed by an HTTP error, or if the server repeats a full page', async () => {

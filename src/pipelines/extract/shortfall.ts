@@ -4,7 +4,15 @@
  */
 import { counted } from '../../shared/wording/counted.ts';
 import type { Pagination } from '../definition/declaration.ts';
-import { isMoreFlag, isNamed, membersOf, pageCountNames, recordCountNames, sizeNames } from './envelope.ts';
+import {
+  isMoreFlag,
+  isNamed,
+  type Member,
+  membersOf,
+  pageCountNames,
+  recordCountNames,
+  sizeNames,
+} from './envelope.ts';
 import type { ParsedResponse } from './response.ts';
 
 /** The counts that a list's pages have stated, by path. Null for one that changed between pages, and so proves nothing. */
@@ -38,6 +46,9 @@ const isSumOf = (records: readonly unknown[], total: number): boolean => {
   );
 };
 
+/** Whether a number of records could be the size of an API's default page. */
+const isRoundCount = (count: number): boolean => count % 10 === 0 || count % 25 === 0;
+
 /**
  * A plain `total` may be an amount. It counts records if it stands beside a page size that the only page has filled.
  * Without a declared pagination, it also does if the page has a round number of records, as an API's default page has,
@@ -49,12 +60,24 @@ const plainTotal = (page: ParsedResponse, pagination: Pagination | undefined): [
   const isFull = members.some(
     ({ name, value }) => isNamed(name, sizeNames) && wholeNumber(value) === records.length,
   );
-  const isRound = !pagination && (records.length % 10 === 0 || records.length % 25 === 0);
+  const isRound = !pagination && isRoundCount(records.length);
 
   return members
     .filter(({ name }) => isNamed(name, /^(total|count)$/))
     .map(({ path, value }): [string, number] => [path, wholeNumber(value) ?? 0])
     .filter(([, total]) => isFull || (isRound && total > records.length && !isSumOf(records, total)));
+};
+
+/** Whether a page may be an API's default one: its size is round, and it states no larger size and no equal total. */
+export const mayBeDefaultPage = (page: ParsedResponse): boolean => {
+  const count = page.records.length;
+  const showsEnd = ({ name, value }: Member): boolean => {
+    const stated = wholeNumber(value) ?? 0;
+    const isTotal = isNamed(name, recordCountNames) || isNamed(name, /^total$/);
+    return isTotal ? stated === count : isNamed(name, sizeNames) && stated > count;
+  };
+
+  return isRoundCount(count) && !envelopeOf(page).some(showsEnd);
 };
 
 export type ListRead = {
