@@ -1609,6 +1609,13 @@ CREATE TABLE pipeline_freshness (
   PRIMARY KEY (table_name, part)
 );
 
+-- src/pipelines: The refills that have not succeeded yet.
+CREATE TABLE pipeline_refills (
+  pipeline text NOT NULL,
+  request_id uuid NOT NULL DEFAULT gen_random_uuid(),
+  PRIMARY KEY (pipeline)
+);
+
 -- src/pipelines: Quarantined rows that a later run loaded.
 CREATE TABLE pipeline_replays (
   quarantine_id text NOT NULL,

@@ -124,6 +124,7 @@ pipelines:
   pipeline_checks: The latest result of each quality check.
   pipeline_deletions: The responses that deleted each key from silver.
   pipeline_freshness: How recent each table's newest rows are.
+  pipeline_refills: The refills that have not succeeded yet.
   pipeline_replays: Quarantined rows that a later run loaded.
   pipeline_sets: Each reading of a window, with its progress.
   pipeline_silver: The definition and the newest response that each silver table reflects.

@@ -114,6 +114,7 @@ export const pipelineRecords = [
   'pipeline_sets',
   'pipeline_silver',
   'pipeline_checks',
+  'pipeline_refills',
   'pipeline_replays',
   'kept_out_windows',
 ];

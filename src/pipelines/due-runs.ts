@@ -20,6 +20,7 @@ import { retireRemoved } from './monitoring/removed-pipelines.ts';
 import { decisionAwaitedNotice, notYetDueNotice } from './notices.ts';
 import { awaitedDecision, isListOutdated, recordDefinition } from './outdated/outdated.ts';
 import { dueChecks, hasNewChecks } from './quality/outcomes.ts';
+import { openRefill } from './refills.ts';
 import { type Listed, type PipelineFiles, scheduledPipelines } from './registry.ts';
 import {
   checksKind,
@@ -58,7 +59,7 @@ const hasDueWindows = async (
 
 /**
  * Finds each cadence (such as hourly or daily) that had due windows at its last scheduled time, once for that time. Runs
- * of one pipeline are serialised, so a duplicate finds nothing to do. For a pass, it also finds changed definitions.
+ * of one pipeline are serialised, so a duplicate finds nothing to do. For a pass, it also finds changed definitions and open refills.
  */
 export const duePipelines = (deps: DueDeps): Finder<{ pipeline: string; cadence?: CadenceName }> => {
   const { db, clock, appliesChangedDefinitions, missingAddress, env = {} } = deps;
@@ -98,6 +99,8 @@ export const duePipelines = (deps: DueDeps): Finder<{ pipeline: string; cadence?
       }
       if (hasAddress && (await isListOutdated({ pool: db, env }, pipeline))) {
         yield { input: { pipeline: pipeline.name, cadence: 'full' } };
+      } else if (hasAddress && (await openRefill(db, pipeline))) {
+        yield { input: { pipeline: pipeline.name } };
       } else if ((await isModelChanged(db, pipeline)) || (await hasNewLayout(db, pipeline))) {
         yield { input: { pipeline: pipeline.name }, flags: ['--no-fetch'] };
       }

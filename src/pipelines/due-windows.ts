@@ -17,6 +17,7 @@ import {
   stepsOf,
 } from './definition/windows.ts';
 import { emptyWindows } from './empty-windows.ts';
+import { openRefill } from './refills.ts';
 
 /** Delay before a window that was abandoned after API failures (state `hole`) is retried. */
 const holeRetryMs = 6 * hourMs;
@@ -71,7 +72,7 @@ export const dueWindows = async (db: Db, pipeline: Pipeline, options: DueOptions
     due.push(...empty.map((window): DueWindow => ({ ...window, cadence: name, reason: 'again' })));
 
     const readsPresent = name === 'full' || returnsChanges(pipeline);
-    if (readsPresent && options.refill && due.length === 0)
+    if (readsPresent && due.length === 0 && (options.refill || (await openRefill(db, pipeline))))
       due.push(...(await latestWindow(db, pipeline, name)));
   }
   return due;

@@ -16,6 +16,7 @@
     pipeline_captures: { kept: slice, plain: capture_id pipeline set_id request_hash body_hash refused file same_as }
     pipeline_silver: { plain: pipeline code_hash layout_hash address_hash }
     pipeline_checks: { redacted: shown, plain: pipeline check_hash check_name outcome }
+    pipeline_refills: { plain: pipeline }
     pipeline_replays: { plain: quarantine_id pipeline run_id }
     pipeline_freshness: { kept: part, plain: table_name measure snapshot_id }
     stream_positions: { plain: stream partition next_position }

@@ -71,6 +71,7 @@ export const rollbackPipeline = (
         });
         const returning = await leaveSets(tx, pipeline, undone, { holes: windows, keepsOut });
         await tx.query('UPDATE pipeline_sets SET replaced_by = NULL WHERE replaced_by = ANY ($1)', [undone]);
+        await tx.query('DELETE FROM pipeline_refills WHERE pipeline = $1', [pipeline.name]);
         await tx.query('DELETE FROM pipeline_replays WHERE run_id = ANY ($1)', [undone]);
         await tx.query(`UPDATE runs SET state = 'rolled_back' WHERE run_id = ANY ($1)`, [undone]);
         return { target, undone, windows, returning };

@@ -8,7 +8,6 @@ import {
 } from '../lake/lake.ts';
 import { runLeaseFor } from '../platform/jobs/run-lease.ts';
 import { trackRun } from '../platform/jobs/runs.ts';
-import { letIn } from '../platform/ledger/kept-out.ts';
 import { type Fence, withLease } from '../platform/ledger/leases.ts';
 import * as ledger from '../platform/ledger/ledger.ts';
 import { listIntervals } from '../platform/ledger/queries.ts';
@@ -29,6 +28,7 @@ import { freshnessUnmeasuredNotice } from './notices.ts';
 import { type Outdated, outdatedSets, recordDefinition } from './outdated/outdated.ts';
 import { markReplaced, removeOutdatedRows } from './outdated/reload.ts';
 import { forgetSourceChecks } from './quality/outcomes.ts';
+import { closeRefill, openRefill, requestRefill } from './refills.ts';
 import { refuseRename } from './renaming.ts';
 import {
   hasNewLayout,
@@ -111,12 +111,7 @@ export const runPipeline = (
     await refuseRename(deps, pipeline);
     const changedReaders = await claimTables(deps, pipeline);
     if (loadsSilver(layer)) await applyWithoutRebuild(deps, pipeline);
-    if (options.refill && loadsSilver(layer))
-      await letIn(deps.pool, { pipeline: pipeline.name, source: options.cadence });
-    const { windows, lost }: Loaded =
-      !loadsSilver(layer) || !(await hasWork(run, options))
-        ? { windows: [] }
-        : await loadAndCorrectSilver(run, options);
+    const { windows, lost }: Loaded = loadsSilver(layer) ? await loadIfDue(run, options) : { windows: [] };
     await deps.failpoint?.('between-layers');
     const refreshed =
       layer === 'silver' || layer === 'checks'
@@ -278,6 +273,25 @@ export const underLease = async <T>(
 type Unheld = Pick<LeasedPipeline, 'deps' | 'pipeline'>;
 
 type Loaded = { readonly windows: WindowOutcome[]; readonly lost?: LostKeys | undefined };
+
+/** Loads silver if it has any work. A run of the due windows also takes up a refill that has not succeeded yet. */
+const loadIfDue = async (
+  run: Omit<LeasedPipeline, 'fence' | 'signal'>,
+  options: RunOptions,
+): Promise<Loaded> => {
+  const { deps, pipeline } = run;
+  const loadsDue = options.windows === undefined;
+  if (loadsDue && options.refill) {
+    await requestRefill(deps, pipeline, options.cadence);
+  }
+
+  const refill = loadsDue ? await openRefill(deps.pool, pipeline) : undefined;
+  const loaded = (await hasWork(run, options)) ? await loadAndCorrectSilver(run, options) : { windows: [] };
+  if (refill && loaded.windows.every(({ state }) => state !== 'failed')) {
+    await closeRefill(deps.pool, refill);
+  }
+  return loaded;
+};
 
 /** Loads silver, and then applies the changes that the source's log has omitted, before gold reads silver. */
 const loadAndCorrectSilver = async (

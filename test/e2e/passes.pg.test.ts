@@ -195,7 +195,11 @@ it('refreshes the downstream tables of every kind after a rollback', async () =>
   const { stdout } = await lastro(['pipeline', 'rollback', 'vendas', '--before', first], env);
 
   expect(stdout).toMatch(/gold.painel: 1 row\nraw.resumo: 1 row\ngold.fim: 1 row\n$/);
-  await lastro(['pipeline', 'run', 'vendas', '--refill'], env);
+
+  // A refill that fails is left to the pass.
+  lake.shop.isDown = true;
+  expect(await lastro(['pipeline', 'run', 'vendas', '--refill'], env)).toMatchObject({ exitCode: 1 });
+  lake.shop.isDown = false;
   await expectApplied(await pass());
 });
 

@@ -92,12 +92,18 @@ it('a run names the readers that it applied, once', async () => {
   expect(showRun(await fixture.run(pipeline))).toBe('aberta: nothing is due');
 });
 
-it('a failed reload leaves the table and its window as they were', async () => {
+it('a failed reload leaves the table and its window as they were, and plain runs repeat it until it succeeds', async () => {
   const pipeline = await loaded('fora');
   serve(undefined);
 
   expect((await fixture.run(pipeline, { refill: true })).windows).toMatchObject([{ state: 'failed' }]);
   expect(await stored('fora')).toEqual({ rows: first, windows: ['done'] });
+  expect((await fixture.run(pipeline)).windows).toMatchObject([{ state: 'failed' }]);
+
+  serve(corrected);
+  await fixture.run(pipeline);
+  expect(await stored('fora')).toEqual({ rows: corrected, windows: ['done'] });
+  expect((await fixture.run(pipeline)).windows).toEqual([]);
 });
 
 it.each<Failpoint>(['after-page', 'after-bronze', 'at-silver-commit'])(

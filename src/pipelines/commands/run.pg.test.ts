@@ -285,7 +285,8 @@ describe('lastro pipeline', () => {
     await call('run', 'todas');
     rates = { '2024-01-01': '1' };
 
-    await expect(call('run', 'todas', '--refill')).rejects.toThrow(/--max-shrink 100%.*repeat this command/);
+    await expect(call('run', 'todas', '--refill')).rejects.toThrow('--max-shrink 100%');
+    await expect(call('run', 'todas')).rejects.toThrow('--max-shrink 100%');
     expect((await call('run', 'todas', '--refill', '--max-shrink', '100%')).stdout).toContain('2 removed');
   });
 

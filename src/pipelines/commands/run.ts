@@ -188,7 +188,7 @@ const runChosen = async (
     result,
     text: runs.map((run, at) => showRun(run, named[at])).join('\n'),
     summary: runs.flatMap(runLines).flatMap((text) => text.split('\n').map((line) => line.slice(2))),
-    failure: options.refill ? reloadFailure(runs) : firstFailure(runs),
+    failure: firstFailure(runs),
   };
 };
 
@@ -217,10 +217,10 @@ const firstFailure = (results: readonly PipelineResult['fields'][]): ExpectedErr
   return new ExpectedError(`${first.replaceAll(/\s*\n\s*/g, ' ')}${more}`, 1);
 };
 
-/** A window that was loaded before stays done when its reload fails, so no later run requests it again. */
+/** A window that was loaded before stays done when its backfill fails, so no later run requests it again. */
 export const reloadFailure = (results: readonly PipelineResult['fields'][]): ExpectedError | undefined => {
   const failure = firstFailure(results);
-  const advice = 'Correct the cause and repeat this command, because later runs do not repeat a reload';
+  const advice = 'Correct the cause and repeat this command, because later runs do not repeat a backfill';
   return failure && new ExpectedError(`${failure.message.replace(/\.$/, '')}. ${advice}`, 1);
 };
 

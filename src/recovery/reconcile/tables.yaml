@@ -132,6 +132,7 @@ back:
   - pipeline_checks
   - pipeline_deletions
   - pipeline_freshness
+  - pipeline_refills
   - pipeline_replays
   - pipeline_sets
   - pipeline_silver
