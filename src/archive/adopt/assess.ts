@@ -184,9 +184,11 @@ export const assessMapping = (
     !usesItemKeys(mapping) && mapping.sortKey?.value.includes('*') && orders.length === 0
       ? `the sort key ${mapping.sortKey.name} cannot be derived from the order id, so this mapping cannot archive the table`
       : null;
+  const wrongUnit = amounts.wrongUnit();
   const notes = [
     ...(isStandard ? ['the table uses the standard attribute names; archive it without a mapping'] : []),
     ...mappingNotes(items, mapping, emptyKinds),
+    ...(wrongUnit ? [`a run would stop, because ${wrongUnit}`] : []),
     ...noticeTexts(amounts.notices()),
     ...(!attributes.versao && !isStandard
       ? ['if an attribute is incremented on every write, map it as versao']

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
   CreateTableCommand,
+  DeleteItemCommand,
   DescribeTableCommand,
   DynamoDBClient,
   PutItemCommand,
@@ -49,12 +50,14 @@ const refused = {
   motivo: { S: 'Valor divergente' },
 };
 
+const credentials = { accessKeyId: 'a', secretAccessKey: 'b' };
+const openClient = () => new DynamoDBClient({ endpoint: standIn.url, region: 'us-east-1', credentials });
+
 beforeAll(async () => {
   folder = await mkdtemp(join(tmpdir(), 'lastro-described-'));
   desk = await openDesk();
   standIn = await startOrdersTable();
-  const credentials = { accessKeyId: 'a', secretAccessKey: 'b' };
-  const client = new DynamoDBClient({ endpoint: standIn.url, region: 'us-east-1', credentials });
+  const client = openClient();
   await client.send(
     new CreateTableCommand({
       TableName,
@@ -109,9 +112,10 @@ it('reports the amounts, companies and signatures of a table in reais, and says 
   const attributes = { ...mapping.attributes, valor_reais: null, valor_centavos: 'valor_contrato' };
   await writeFile(inCents, JSON.stringify({ ...mapping, attributes }));
   const tried = await lastro(['archive', 'adopt', TableName, '--mapping', inCents]);
-  const mistaken = await lastro(['archive', 'run'], { ...table, LASTRO_ORDERS_MAPPING: inCents });
-  for (const text of [tried.stdout, mistaken.stderr])
-    expect(text).toMatch(/not a whole number of cents in \d orders.*map it as valor_reais/);
+  const wrongUnit = /not a whole number of cents in \d order.*map it as valor_reais/;
+  const mistaken = lastro(['archive', 'run'], { ...table, LASTRO_ORDERS_MAPPING: inCents });
+  await expect(mistaken).rejects.toThrow(wrongUnit);
+  expect(tried.stdout).toMatch(wrongUnit);
 
   await lastro(['archive', 'run'], table);
   const archived = await report(['orders-overview']);
@@ -180,4 +184,14 @@ it('a list of pending orders says so if it did not read DynamoDB', async () => {
   const { stdout } = await report(['orders-overview', '--param', 'state=awaiting_signatures']);
 
   expect(stdout).toMatch(/omits .*still in DynamoDB/);
+});
+
+it('a mapping that takes reais for cents does not change the archived amounts', async () => {
+  const client = openClient();
+  await client.send(new DeleteItemCommand({ TableName, Key: { id: { S: '3' } } }));
+  client.destroy();
+
+  const inCents = { LASTRO_ORDERS_TABLE: TableName, LASTRO_ORDERS_MAPPING: join(folder, 'cents.json') };
+  await expect(lastro(['archive', 'run'], inCents)).rejects.toThrow('map it as valor_reais');
+  expect((await report(['orders-overview'])).rows.at(-1)).toMatchObject({ valor_centavos: 1_500_050 });
 });

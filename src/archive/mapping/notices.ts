@@ -3,9 +3,9 @@ import { defineNotice } from '../../shared/notice.ts';
 export const centsUnreadableNotice = defineNotice({
   code: 'archive.cents_unreadable',
   harmlessBecause:
-    'The archive keeps each item whole, and the next run after a corrected mapping recomputes the amounts.',
+    'A run stops if over 1% of its amounts look like reais. An unreadable one is left blank, not guessed, and its item is kept whole.',
   message: ({ inCents }: { inCents: number }) =>
-    `valor_centavos is not a whole number of cents in ${inCents} orders, so reports leave their amount blank. If the attribute holds reais, the other amounts are 100 times too small: map it as valor_reais instead`,
+    `valor_centavos is not a whole number of cents in ${inCents} orders, so reports leave their amount blank`,
 });
 
 export const reaisUnreadableNotice = defineNotice({

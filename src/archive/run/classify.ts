@@ -239,6 +239,7 @@ export const openSink = async (context: RunContext, cutoff: (item: Item) => Date
    * database for all earlier ones.
    */
   const takeChunk = (): Chunk => {
+    warnings.requireCents();
     // Before the orders are archived, since no later run would notice them if this one were killed.
     returns.warn();
 

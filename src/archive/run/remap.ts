@@ -12,6 +12,7 @@ import { type MovedRows, movedEntry, recordMove, rowAreaSql, rowMonthSql } from 
 import { erasedEntry, eraseReceipts, type ReceiptPosition } from '../journal/receipts.ts';
 import { sourceOf } from '../journal/runs.ts';
 import { versionsOf } from '../journal/versions.ts';
+import { openAmountFaults } from '../mapping/amount.ts';
 import { asWhole } from '../mapping/partial-write.ts';
 import { recordedKinds, recordKinds, sampleTableKinds } from '../table/id-kinds.ts';
 import type { ArchivedRow } from '../table/parquet-reader.ts';
@@ -44,6 +45,7 @@ type Pass = {
   /** The table's batches by their archiving time, which every row keeps. */
   readonly batchIds: ReadonlyMap<number, string>;
   readonly tally: Tally;
+  readonly amounts: ReturnType<typeof openAmountFaults>;
 };
 
 type Receipt = ReceiptPosition & { readonly isRestored: boolean };
@@ -93,9 +95,12 @@ const isBackInPlace = async ({ context: { deps } }: Pass, row: ArchivedRow): Pro
 
 const windowOf = (row: OrderRow): Window => ({ areaId: row.area_id, month: monthOf(row.data_criacao).from });
 
-const noteChange = ({ batchIds, tally }: Pass, rewrite: Rewrite, row: ArchivedRow, next: OrderRow): void => {
+const noteChange = (pass: Pass, rewrite: Rewrite, row: ArchivedRow, next: OrderRow): void => {
+  const { batchIds, tally, amounts } = pass;
+  const order = itemOf(next);
   tally.remapped++;
-  for (const key of lostKeys(itemOf(row), itemOf(next))) {
+  amounts.add(order);
+  for (const key of lostKeys(itemOf(row), order)) {
     countOrder(tally.lost, key, row.ordem_id);
   }
 
@@ -225,6 +230,7 @@ const remapWindow = async (pass: Pass, window: Window): Promise<boolean> => {
   }
   if (remove.length === 0) return true;
 
+  pass.amounts.requireCents();
   await requireSameOrders(rebuilder, lake, { remove, add, dropped: rewrite.retired.map(({ row }) => row) });
   await deps.failpoint?.('before-remap');
 
@@ -279,7 +285,7 @@ export const remapArchived = async (context: RunContext): Promise<void> => {
   const outdated = unmarked.filter(({ runId }) => runId !== run.runId || !wereIdsReadRight);
 
   const batchIds = new Map(batches.map(({ archivedAt, batchId }) => [archivedAt.getTime(), batchId]));
-  const pass: Pass = { context, reading, batchIds, tally: emptyTally() };
+  const pass: Pass = { context, reading, batchIds, tally: emptyTally(), amounts: openAmountFaults() };
   const postponed = new Set<string>();
   for (const window of windowsOf(outdated)) {
     if (!(await remapWindow(pass, window))) {

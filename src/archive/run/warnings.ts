@@ -90,6 +90,7 @@ export const openWarnings = (table: string, mapping: TableMapping | undefined, n
   };
 
   const end = (): void => {
+    amounts.requireCents();
     for (const note of [
       ...misfits.notes().map((text) => mappingMisfitNotice({ text })),
       ...amounts.notices(),
@@ -105,5 +106,5 @@ export const openWarnings = (table: string, mapping: TableMapping | undefined, n
     notice(nothingArchivedNotice({ adopt }));
   };
 
-  return { add, addPage: misfits.addPage, end };
+  return { add, addPage: misfits.addPage, requireCents: amounts.requireCents, end };
 };
