@@ -68,7 +68,7 @@ const smallFileBytes = 500e3;
 const maxReadAheadBytes = 16e6;
 
 const tooLargeAdvice =
-  'Run `lastro extension install`, so that only the needed parts of files are read; or raise LAKE_CACHE; or use a Trino or Athena cluster (docs/data/engines.md)';
+  'Run `lastro extension install`, so that only the needed parts of files are read; or raise LAKE_CACHE; or use a Trino or Athena cluster, with SQL that can run there (docs/data/engines.md)';
 
 const distinctFiles = (files: readonly ScanFile[]): SizedFile[] => {
   // This is the order of `scanSql`, which reads the files with deletes apart from the others.

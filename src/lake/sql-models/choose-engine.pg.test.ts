@@ -196,7 +196,7 @@ it("keeps a LIMIT that relies on a subquery's order on DuckDB", async () => {
   expect(await fixture.rows('ordem.a')).toEqual([{ id: '1' }, { id: '2' }]);
 });
 
-it('numbers the first rows of a subquery on DuckDB, and keeps the cluster for sources that do not fit', async () => {
+it('numbers the first rows of a subquery on DuckDB, and never on the cluster', async () => {
   await using folder = await onFailingCluster('trino', {
     'ordem/b.sql': 'SELECT row_number() OVER () AS n, id FROM (FROM banco.taxas ORDER BY id DESC LIMIT 2)',
   });
@@ -205,6 +205,6 @@ it('numbers the first rows of a subquery on DuckDB, and keeps the cluster for so
   expect(folder.inserts).toEqual([]);
   expect((await listTransforms(folder.deps)).find(({ table }) => table === 'ordem.b')?.runsOn).toMatchObject({
     reason: expect.stringContaining('ORDER BY … LIMIT'),
-    ways: [{ way: 'duckdb' }, { way: 'translated', after: ['cache-limit'] }],
+    ways: [{ way: 'duckdb' }],
   });
 });

@@ -53,7 +53,7 @@ export const ranUntranslatedNotice = defineNotice({
 export const engineChosenNotice = defineNotice({
   code: 'lake.engine_chosen',
   harmlessBecause:
-    "A model leaves DuckDB's semantics only if it declares a dialect, or if the operator configured an engine and DuckDB cannot hold its sources.",
+    "DuckDB defines a model's rows. Another engine's own rows count only if the model declares a dialect.",
   message: ({ label, placement }: { label: string; placement: string }) => `${label} ${placement}`,
 });
 

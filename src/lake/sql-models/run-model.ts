@@ -188,11 +188,7 @@ const placementText = (
   if (way === 'duckdb') return cause && describePlacement({ engine: 'duckdb', reason: cause });
   if (!risk) return undefined;
 
-  const warning = `It has ${risk}, which may give other rows than on DuckDB`;
-  const runs = way === 'translated' ? 'runs' : 'runs untranslated';
-  return previous
-    ? `${runs} on ${other?.name} instead, because its sources exceed LAKE_CACHE. ${warning}. To build it there, run \`lastro extension install\``
-    : `is sent to ${other?.name} as written. ${warning}. To get DuckDB's rows, remove the model's dialect`;
+  return `is sent to ${other?.name} as written. It has ${risk}, which may give other rows than on DuckDB. To get DuckDB's rows, remove the model's dialect`;
 };
 
 /** Plans a model's ways, and calls `build` with each that is open, until one succeeds. Throws the last failure. */
@@ -203,11 +199,10 @@ export const followWays = async <T>(
 ): Promise<T> => {
   const choice = await chooseEngine(deps, model);
   const { other } = choice;
-  const failures: Failure[] = [];
-  let previous: Error | undefined;
+  let previous: TranslationFailure | undefined;
 
   for (const way of choice.ways) {
-    if (!isOpen(way, failures)) continue;
+    if (!isOpen(way, previous?.kind)) continue;
 
     // Whether the engine accepts a fallback is asked only now, which saves a statement in every ordinary build.
     const isWrittenFallback = other && way.way === 'as-written' && way.after;
@@ -219,8 +214,7 @@ export const followWays = async <T>(
     try {
       return await build(runnerOf(deps, model, choice, way), other ? way.way : 'duckdb');
     } catch (error) {
-      if (!(error instanceof TranslationFailure || error instanceof CacheLimitError)) throw error;
-      failures.push(error instanceof TranslationFailure ? error.kind : 'cache-limit');
+      if (!(error instanceof TranslationFailure)) throw error;
       previous = error;
     }
   }

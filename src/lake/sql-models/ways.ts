@@ -3,17 +3,15 @@ import type { Dialect } from '../model-registry/model.ts';
 
 /**
  * The failures after which another way may succeed. `guard`: a translation met a value that only DuckDB can handle.
- * `engine-error`: it failed otherwise. `cache-limit`: the sources are too large for DuckDB's cache.
+ * `engine-error`: it failed otherwise.
  */
-export type Failure = 'guard' | 'engine-error' | 'cache-limit';
+export type Failure = 'guard' | 'engine-error';
 
 export type Way = {
   readonly way: 'translated' | 'as-written' | 'duckdb';
   /** The failures of the previous attempt that lead here. Absent for the first way. */
   readonly after?: readonly Failure[];
-  /** A failure of any earlier attempt that closes this way. */
-  readonly unless?: Failure;
-  /** The construct that may give other rows than on DuckDB. */
+  /** In a model that declares itself portable: the construct that may give other rows than on DuckDB. */
   readonly risk?: string | undefined;
 };
 
@@ -45,13 +43,7 @@ export const planWays = (facts: Facts): [Way, ...Way[]] => {
   if (dialect === 'trino' || facts.isRejectedByDuckDb) return [{ way: hasZone ? 'duckdb' : 'as-written' }];
   if (dialect === 'portable' && !hasZone) return [{ way: 'as-written', risk: hazard ?? doubt }];
 
-  if (doubt) {
-    const remote = planWays({ ...facts, doubt: undefined }).find(({ way }) => way !== 'duckdb');
-    if (!remote) return [{ way: 'duckdb' }];
-
-    const risk = remote.risk ? `${doubt}, and ${remote.risk}` : doubt;
-    return [{ way: 'duckdb' }, { way: remote.way, after: ['cache-limit'], risk }];
-  }
+  if (doubt) return [{ way: 'duckdb' }];
 
   const onDuckDb: Way = { way: 'duckdb', after: ['guard', 'engine-error'] };
   const isSimple = !obstacle && !hazard && !pitfall;
@@ -61,23 +53,17 @@ export const planWays = (facts: Facts): [Way, ...Way[]] => {
     return [{ way: 'translated' }, { way: 'as-written', after: ['engine-error'] }, onDuckDb];
   }
 
-  // A guard proves that the engines differ on this data.
-  const lastResort: Way[] =
-    obstacle || hazard ? [] : [{ way: 'as-written', after: ['cache-limit'], unless: 'guard', risk: pitfall }];
   const isTranslated = translation === 'preferred' || (translation === 'reserved' && !obstacle);
-  return isTranslated ? [{ way: 'translated' }, onDuckDb, ...lastResort] : [{ way: 'duckdb' }, ...lastResort];
+  return isTranslated ? [{ way: 'translated' }, onDuckDb] : [{ way: 'duckdb' }];
 };
 
-/** Whether a way is to be tried after these failures, of which the latest is last. */
-export const isOpen = ({ after, unless }: Way, failures: readonly Failure[]): boolean => {
-  const followsLatest = after?.some((failure) => failure === failures.at(-1)) ?? true;
-  return followsLatest && !failures.some((failure) => failure === unless);
-};
+/** Whether a way is to be tried after the latest failure. */
+export const isOpen = ({ after }: Way, latest: Failure | undefined): boolean =>
+  after?.some((failure) => failure === latest) ?? true;
 
 const failureTexts: Readonly<Record<Failure, string>> = {
   guard: 'a value needs DuckDB',
   'engine-error': 'the engine fails',
-  'cache-limit': 'its sources exceed LAKE_CACHE',
 };
 
 /** Returns a line for each fallback and each risk of a plan. */
