@@ -8,9 +8,10 @@ type Finding = ReturnType<typeof lintRules>[number];
 
 /**
  * Lint findings to ignore. Overlapping amount ranges are the usual way to write "up to", and a delegator or
- * mandatory signer needs no rule that names their role.
+ * mandatory signer needs no rule that names their role. By-laws often name signers whom another clause covers too;
+ * where the stricter clause may be meant as a limit, the record has a doubt.
  */
-const harmless = ['band_overlap', 'person_in_no_group'];
+const harmless = ['band_overlap', 'person_in_no_group', 'redundant_alternative'];
 
 export const vacancies = ['empty_group', 'group_too_small', 'unsatisfiable_alternative'];
 
@@ -73,8 +74,6 @@ const asIntended = (finding: Finding): Finding => {
 /** Returns the engine's lint findings for an input built by `caseOf`, except those that ordinary papers draw. */
 export const lintMandate = (input: QuorumInput, days: number): Finding[] => {
   const findings = lintWholeGroups(input, days).map(asIntended);
-  const hasRestrictions =
-    input.restrictions?.some(({ metBy = [] }) => metBy.some(({ rule }) => rule)) ?? false;
 
   // By-laws often allow attorneys before any is appointed. Report such a rule only if nobody else can sign.
   const unmet = new Set(
@@ -104,8 +103,6 @@ export const lintMandate = (input: QuorumInput, days: number): Finding[] => {
     // A group of several roles repeats the members of each.
     if (code === 'membership_ends')
       return parseGroupId(input.groups[Number(index)]?.id ?? '').roles.length === 1;
-    // The engine's linter knows neither that a rule can displace or bind another, nor that it can be for some holders only.
-    if (code === 'redundant_alternative') return !hasRestrictions && !alternative?.needs;
     if (code === 'band_gap' || code === 'band_open_top') return !isGrant && !rule?.onlyLimits;
     if (!vacancies.includes(code) || isGrant) return !harmless.includes(code);
 

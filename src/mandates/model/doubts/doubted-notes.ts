@@ -1,11 +1,7 @@
 import type { NoteCode } from '../finding-classes.ts';
 
 /** The notes that would only repeat a doubt about the same entry. */
-const repeating: readonly string[] = [
-  'allow_adds_nobody',
-  'redundant_alternative',
-  'role_not_named',
-] satisfies NoteCode[];
+const repeating: readonly string[] = ['allow_adds_nobody', 'role_not_named'] satisfies NoteCode[];
 
 type Finding = { code: string; field: string };
 

@@ -42,6 +42,12 @@ const byAmount = (content: Company, power: string): string[] =>
 const warnings = (content: Company): string[] =>
   [...companyWarnings(content, new Date(now)), ...lintMandate(inputOf(content), 90)].map(({ code }) => code);
 
+it('by-laws that name the same signers in two ways draw no warning', () => {
+  const record = company([A, B], [anyDirector, rule('*', { diretor: 2 })]);
+
+  expect(lintMandate(inputOf(record), 90)).toEqual([]);
+});
+
 describe('a procuração', () => {
   it('gives each attorney only the acts of their own paper', () => {
     const record = company(
