@@ -4,7 +4,11 @@ import { ExpectedError } from '../platform/errors.ts';
 import { FileError } from '../platform/io/file-error.ts';
 import { sizeOf } from '../platform/io/source.ts';
 import { distinctNotices, type Notice } from '../shared/notice.ts';
-import { refuseMovedCorrections, refuseSuccessors } from './changed-files/successors.ts';
+import {
+  refuseCorrectedCopies,
+  refuseMovedCorrections,
+  refuseSuccessors,
+} from './changed-files/successors.ts';
 import { describeInput, type Input, type SourceFile } from './inputs/input.ts';
 import { learnFrom, withTypes } from './inputs/learn.ts';
 import { refuseEqualPartitions, withPartitions } from './inputs/partitions.ts';
@@ -165,6 +169,7 @@ export const selectFiles = async (
   if (fresh.length > 0) requireMode(request, target.memory);
   if (modeOf(request) === 'append' && !request.force) await refuseSuccessors(work, recipe, { files, fresh });
   if (replacement) refuseMovedCorrections(work, recipe, { files, fresh }, replacement.columns);
+  if (!request.force) refuseCorrectedCopies(work, fresh);
 
   const checkUnchanged = async (): Promise<void> => {
     for (const { name, path, version } of fresh)

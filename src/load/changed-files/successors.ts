@@ -7,6 +7,7 @@ import { type FileValues, type LoadedFile, sheetIn } from '../journal.ts';
 import { columnIn, type Recipe } from '../recipe/recipe.ts';
 import { fileValues, loadedValues, pickValues, valuesKey } from '../replacing/file-values.ts';
 import { goneFrom, recordedName } from '../sources/files.ts';
+import { modeOf } from '../summary.ts';
 import type { Work } from '../work.ts';
 import { earlierVersions } from './earlier-version.ts';
 
@@ -168,6 +169,42 @@ export const refuseMovedCorrections = (
     if (valuesKey(recipe, columns, values) === valuesKey(recipe, columns, earlierValues)) {
       throw new ExpectedError(
         `${file.name} has the name of the loaded ${namesake.name}, so nothing was loaded. If it replaces the earlier rows, move it to ${namesake.name} and load it from there. If it adds rows, pass --changed-files delivery, which the table remembers`,
+        1,
+      );
+    }
+  }
+};
+
+/** In a file's own name, only such words show a correction: `_v2` and ` (1)` also tell different files apart. */
+const correctedWord = /[ _.-](corrigid[oa]s?|retificad[oa]s?|corrected)(?=\.[^/]*$)/i;
+
+/**
+ * Without a key, the rows of a file and of its corrected copy would both be stored.
+ * @param fresh the files that the load would read
+ * @throws ExpectedError unless the table's answer is that such files are new deliveries
+ */
+export const refuseCorrectedCopies = ({ request, target }: Work, fresh: readonly SourceFile[]): void => {
+  if (request.key || request.changedFiles === 'delivery') {
+    return;
+  }
+
+  const loaded = modeOf(request) === 'append' ? target.loaded.map(({ name }) => name) : [];
+  const arriving = new Set(fresh.map(({ name }) => recordedName(name)));
+  const versions = Map.groupBy(new Set([...loaded, ...arriving]), (path) =>
+    inUnmarkedFolders(path.replace(correctedWord, '')),
+  );
+
+  for (const paths of versions.values()) {
+    // A mark makes a path longer. Folders such as `v1` and `v2` are equally marked, so neither has the original.
+    const [original = '', ...others] = paths.toSorted((one, other) => one.length - other.length);
+    const copy = others.find(
+      (path) => path.length > original.length && (arriving.has(path) || arriving.has(original)),
+    );
+    if (copy) {
+      const answer = loaded.includes(original) ? ' and pass --changed-files correction' : '';
+      const remedy = loaded.includes(copy) ? `remove ${original}` : `move it to ${original}${answer}`;
+      throw new ExpectedError(
+        `${copy} is named like a correction of ${original}, so nothing was loaded. If it replaces that file, ${remedy}. If it adds rows, pass --changed-files delivery, which the table remembers`,
         1,
       );
     }

@@ -17,9 +17,9 @@ const csv = (...amounts: number[]): string =>
 const byDay = ['--from-name', 'mov_{dia:yyyyMMdd}*', '--replace-by', 'dia'];
 
 /** A folder and the table into which it is loaded. */
-const feedOf = (name: string) => {
+const feedOf = (name: string, pattern = '') => {
   const table = `s.${name}`;
-  const args = ['load', join(t.folder, name), '--table', table];
+  const args = ['load', join(t.folder, name, pattern), '--table', table];
   const amounts = async (): Promise<unknown[]> =>
     (await t.rows(`SELECT valor::DOUBLE FROM ${table} ORDER BY 1`).catch(() => [])).flat();
 
@@ -214,6 +214,43 @@ it('a file that is named like a correction of a loaded one is not appended', asy
 
   await t.load(correction, feed.table, ...(await feed.stop(/alone, with (--replace-by dia)/)));
   expect(await feed.amounts()).toEqual([2]);
+});
+
+it.each([
+  ['folder', 'corrigido/vendas.csv', true],
+  ['folder_later', 'corrigido/vendas.csv', false],
+  ['name', 'vendas_corrigido.csv', true],
+])('a file and its corrected copy are not both appended: %s', async (name, copy, arrivesWithIt) => {
+  const feed = feedOf(`copy_${name}`, '**/*.csv');
+  await feed.put('vendas.csv', csv(1));
+  if (!arrivesWithIt) {
+    await feed.load();
+  }
+  await feed.put(copy, csv(2));
+
+  const [, ...flags] = await feed.stop(/move it to .*(vendas\.csv.*?)\. If/);
+  await feed.remove(copy);
+  await feed.put('vendas.csv', csv(2));
+  await feed.load(...flags.slice(2));
+  expect(await feed.amounts()).toEqual([2]);
+});
+
+it('files of one name in sibling folders are all appended', async () => {
+  const feed = feedOf('siblings', '**/*.csv');
+  const paths = [
+    'v1/a.csv',
+    'v2/a.csv',
+    'sul/a.csv',
+    'norte/a.csv',
+    'norte/a (1).csv',
+    'norte/a_corridas.csv',
+  ];
+  for (const [at, path] of paths.entries()) {
+    await feed.put(path, csv(at));
+  }
+
+  await feed.load();
+  expect(await feed.amounts()).toHaveLength(paths.length);
 });
 
 it.each([
