@@ -31,17 +31,17 @@ export const foldersNotStoredNotice = defineNotice({
 export const removedLineStaysNotice = defineNotice({
   code: 'load.removed_line_stays',
   harmlessBecause:
-    'A load with a key only adds and updates rows, and reapplying the files could undo other changes.',
-  message: ({ name, remedy }: { name: string; remedy: string }) =>
-    `if a line was removed from ${name}, its row stays: ${remedy}`,
+    'A load with a key only adds and updates rows. It stops if a file has shrunk and a row may be left from it; this file has not shrunk.',
+  message: ({ name }: { name: string }) =>
+    `if a line was removed from ${name}, its row stays: applying the unchanged files again could undo other changes. To apply them anyway, add --force`,
 });
 
 export const filesNotReappliedNotice = defineNotice({
   code: 'load.files_not_reapplied',
   harmlessBecause:
-    'The stored rows stay as they were loaded, and reapplying the files could undo other changes.',
-  message: ({ remedy }: { remedy: string }) =>
-    `some files were loaded with another key, other options, other types or other added columns, and their rows stay as they are: ${remedy}`,
+    'As in an append, options hold for the files that a load reads. An option that can only be meant for the earlier files is applied to them, or stops the load.',
+  message: () =>
+    'some files were loaded with another key, other options, other types or other added columns, and their rows stay as they are. To apply them again, which undoes any correction, add --force',
 });
 
 export const precedenceStoredNotice = defineNotice({

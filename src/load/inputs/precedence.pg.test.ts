@@ -181,14 +181,31 @@ it('unchanged files apply again after a load whose option the recipe did not kee
   expect((await deliver('once', 'd', '4,07/08/2026')).alreadyLoaded).toHaveLength(3);
 });
 
-it('another option applies no file again if none is new, and the load says so', async () => {
+it('another option applies the unchanged files again if none is new, or stops if that would undo a correction', async () => {
   await deliver('idle', 'a', '1,"1.234"', '--decimal', 'point');
   await deliver('idle', 'b', '2,"2.234"');
+  const loadAs = (decimal: string) => deliver('idle', 'b', '2,"2.234"', '--decimal', decimal);
 
-  expect(await deliver('idle', 'b', '2,"2.234"', '--decimal', 'comma')).toMatchObject({
-    rows: 0,
-    notices: expect.arrayContaining([expect.stringMatching(/other options.*no file is new.*--force/)]),
-  });
+  await loadAs('comma');
+  expect((await valuesOf('idle')).map(Number)).toEqual([1234, 2234]);
+  expect(await loadAs('comma')).toMatchObject({ rows: 0 });
+
+  await t.load(await t.file('correction.csv', 'id,v\n1,5\n'), 'p.idle', '--key', 'id');
+  expect(await loadAs('comma')).toMatchObject({ rows: 0 });
+  await expect(loadAs('point')).rejects.toThrow(/no file is new.*--force/);
+});
+
+it('in a corrected table, a file that has shrunk stops the load only if a row may be left from it', async () => {
+  await deliver('shrunk', 'a', '1,a\n2,a');
+  await deliver('shrunk', 'c', '2,wrong\n3,c\n4,c');
+  await t.load(await t.file('correction.csv', 'id,v\n9,other\n'), 'p.shrunk', '--key', 'id');
+
+  expect(await deliver('shrunk', 'c', '2,wrong\n3,c\n4,c\n5,c')).toMatchObject({ notices: [] });
+  expect(await deliver('shrunk', 'c', '2,wrong\n3,c')).toMatchObject({ rows: 2, notices: [] });
+  await expect(deliver('shrunk', 'c', '3,c')).rejects.toThrow(/c.csv has become smaller.*--force/);
+
+  await deliver('shrunk', 'c', '3,c', '--force');
+  expect(await valuesOf('shrunk')).toEqual(['a', 'a', 'c', 'c', 'c', 'other']);
 });
 
 it('an unedited --recipe file applies no unchanged file again after a column has widened', async () => {

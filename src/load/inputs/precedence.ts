@@ -8,10 +8,13 @@
  * Until the table has one, `name` applies if the names tell which file is newer. Otherwise the load stops.
  *
  * An edited file may have lost a line whose key an earlier file has, and another key, option or type can give an unchanged file other
- * rows. With `name`, all files then apply again, if the table has had no correction that this would undo.
+ * rows. With `name`, all files then apply again, if the table has had no correction that this would undo. If it has had one, the load
+ * stops where a file has shrunk, or where an option can only be meant for the unchanged files.
  */
 import { setProperties } from '../../lake/lake.ts';
 import { ExpectedError } from '../../platform/errors.ts';
+import { sizeOf } from '../../platform/io/source.ts';
+import { countLoadedLines } from '../changed-files/earlier-version.ts';
 import { type LoadedFile, sheetIn } from '../journal.ts';
 import type { Recipe } from '../recipe/recipe.ts';
 import { isListedBy, recordedName } from '../sources/files.ts';
@@ -26,7 +29,10 @@ export const precedenceProperty = 'lastro.precedence';
 export const precedences = ['name', 'arrival'] as const;
 
 /** The unchanged files that a load reads. Unless `appliesAll`, it reads them only for the keys that the others have. */
-export type UnchangedFiles = { readonly names: ReadonlySet<string>; readonly appliesAll: boolean };
+export type UnchangedFiles = Reapplying & { readonly names: ReadonlySet<string> };
+
+/** `shrunk`: an edited file that may have lost lines. All files are then read, to compare them with the stored rows. */
+type Reapplying = { readonly appliesAll: boolean; readonly shrunk?: string | undefined };
 
 export type KeyedSelection<File> = {
   readonly fresh: File[];
@@ -48,42 +54,73 @@ const unchangedSince = ({ request: { from } }: Work, loaded: readonly LoadedFile
   };
 };
 
-/** Whether an edit, or another way of reading, calls for all files to apply again. If they cannot, it leaves a notice. */
-const mustApplyAll = async (
+/** Returns the first edited file that has become smaller. For one that may have lost a line unseen, it leaves a notice. */
+const findShrunk = async (work: Work, edited: readonly SourceFile[]): Promise<string | undefined> => {
+  const latest = new Map(work.target.loaded.map((file) => [file.name, file]));
+  let unproven: string | undefined;
+
+  for (const file of edited) {
+    const earlier = latest.get(recordedName(file.name));
+    if ((await sizeOf(file.path)) < (earlier?.bytes ?? 0)) {
+      return file.name;
+    }
+    if (earlier && (await countLoadedLines(work, file, earlier)) === undefined) {
+      unproven ??= file.name;
+    }
+  }
+
+  if (unproven) {
+    work.notices.push(removedLineStaysNotice({ name: unproven }));
+  }
+  return undefined;
+};
+
+/**
+ * Decides whether an edit, or another way of reading, makes all files apply again.
+ * @throws ExpectedError if an option can only be meant for the unchanged files, but applying them would undo a correction
+ */
+const planReapplying = async (
   work: Work,
   recipe: Recipe,
   files: readonly SourceFile[],
   loadedBy: (file: SourceFile) => string | undefined,
-): Promise<boolean> => {
+): Promise<Reapplying> => {
   const { request, target, notices } = work;
   const firstUnchanged = files.findIndex(loadedBy);
   if (firstUnchanged < 0) {
-    return false;
+    return { appliesAll: false };
   }
 
   const known = new Set(target.loaded.map(({ name }) => name));
   const edited = files
     .slice(firstUnchanged)
-    .find((file) => !loadedBy(file) && known.has(recordedName(file.name)));
+    .filter((file) => !loadedBy(file) && known.has(recordedName(file.name)));
   const runIds = files.flatMap((file) => loadedBy(file) ?? []);
   const reading = await compareReading(work, recipe, runIds);
-  if (!edited && reading === 'same') {
-    return false;
+  if (edited.length === 0 && reading === 'same') {
+    return { appliesAll: false };
   }
 
-  const hasCorrection = await isCorrected(work, files);
-  if (!hasCorrection && runIds.length < files.length) {
-    return true;
+  const hasNewFile = runIds.length < files.length;
+  const statesOption = Object.values(request.reader ?? {}).some((value) => value !== undefined);
+  const lastRun = target.loaded.findLast(({ runId }) => runIds.includes(runId))?.runId ?? '';
+  const isForUnchanged =
+    !hasNewFile && statesOption && (await compareReading(work, recipe, [lastRun])) === 'different';
+
+  if ((hasNewFile || isForUnchanged) && !(await isCorrected(work, files))) {
+    return { appliesAll: true };
+  }
+  if (isForUnchanged) {
+    throw new ExpectedError(
+      `no file is new, and reading the loaded ones with these options could undo other changes to ${request.table}, so nothing was loaded. To apply them all anyway, add --force. To apply only some, name them one by one`,
+      1,
+    );
   }
 
-  const reason = hasCorrection ? `that could undo other changes to ${request.table}` : 'no file is new';
-  const remedy = `the unchanged files were not applied again, because ${reason}. To apply them anyway, add --force`;
-  if (edited) {
-    notices.push(removedLineStaysNotice({ name: edited.name, remedy }));
-  } else if (reading === 'different') {
-    notices.push(filesNotReappliedNotice({ remedy }));
+  if (reading === 'different') {
+    notices.push(filesNotReappliedNotice());
   }
-  return false;
+  return { appliesAll: false, shrunk: await findShrunk(work, edited) };
 };
 
 /** Chooses the files that a load with `--key` reads. */
@@ -111,12 +148,14 @@ export const selectKeyed = async <File extends SourceFile>(
   }
 
   const isUnchanged = (file: SourceFile): boolean => loadedBy(file) !== undefined;
-  const appliesAll = precedence === 'name' && (await mustApplyAll(work, recipe, files, loadedBy));
+  const reapplying: Reapplying =
+    precedence === 'name' ? await planReapplying(work, recipe, files, loadedBy) : { appliesAll: false };
+  const readsAll = reapplying.appliesAll || reapplying.shrunk !== undefined;
 
   // An unchanged file can win only against a new one with an earlier name.
   const firstNew = files.findIndex((file) => !isUnchanged(file));
   const mayWin = (at: number): boolean => precedence === 'name' && firstNew >= 0 && at > firstNew;
-  const fresh = files.filter((file, at) => appliesAll || !isUnchanged(file) || mayWin(at));
+  const fresh = files.filter((file, at) => readsAll || !isUnchanged(file) || mayWin(at));
   const read = new Set(fresh);
 
   return {
@@ -124,7 +163,7 @@ export const selectKeyed = async <File extends SourceFile>(
     repeated: files
       .filter((file) => !read.has(file))
       .map((file) => ({ name: file.name, runId: loadedBy(file) })),
-    unchanged: { names: new Set(fresh.filter(isUnchanged).map(({ name }) => name)), appliesAll },
+    unchanged: { names: new Set(fresh.filter(isUnchanged).map(({ name }) => name)), ...reapplying },
   };
 };
 

@@ -9,6 +9,7 @@ import type { Work } from '../work.ts';
 import { fileNumberColumn, numbered } from './batches.ts';
 import { duplicateKeysReplacedNotice } from './notices.ts';
 import type { Numbered, Part } from './relations.ts';
+import { refuseRemovedLines } from './removed-lines.ts';
 
 export type KeyedLoad = {
   readonly schema: Schema;
@@ -42,7 +43,7 @@ const lastValues = (sources: readonly Numbered[], keyList: string, columns: read
 /**
  * Returns a relation of the keys to write. If there are several files, `__file` is the index of the one that wins each
  * key. A key that only unchanged files have is left out, unless they all apply.
- * @throws ExpectedError if it is unclear which file should win
+ * @throws ExpectedError if it is unclear which file should win, or whether a stored row should stay
  */
 export const winningKeys = async (
   work: Work,
@@ -64,6 +65,11 @@ export const winningKeys = async (
      SELECT ${keyList}, max("__file") AS "__file", max("__file", 2) FILTER ("__new") AS "__newest"
      FROM ${union(all)} GROUP BY ${keyList} ${unchanged?.appliesAll ? '' : 'HAVING bool_or("__new")'}`,
   );
+
+  if (unchanged?.shrunk) {
+    const untouchedKeys = `(SELECT ${keyList}, max("__file") AS "__file" FROM ${union(all)} GROUP BY ${keyList} HAVING NOT bool_or("__new"))`;
+    await refuseRemovedLines(work, { shrunk: unchanged.shrunk, parts, keyList, untouchedKeys });
+  }
 
   const losses = await allRows(
     connection,
