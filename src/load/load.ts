@@ -42,6 +42,7 @@ import { summaryOf } from './summarise.ts';
 import type { LoadSummary } from './summary.ts';
 import type { Work } from './work.ts';
 import { planOf, writeAndCommit } from './write.ts';
+import { screenLinkedRows } from './writing/late-links.ts';
 import { applyReaders, readersText } from './writing/readers.ts';
 import type { Part } from './writing/relations.ts';
 import { retypedRows } from './writing/retype.ts';
@@ -189,6 +190,7 @@ const loadNothing = async (asked: Work, selection: Selection, run: LeasedRun): P
   const { deps, request, notices } = work;
   if (request.personal) {
     const before = await loadTable(deps.lake, request.table);
+    await screenLinkedRows(work, before);
     await addPersonal(deps.lake, before, request.personal);
     notices.push(personalDeclaredNotice({ personal: Object.keys(request.personal), table: request.table }));
     for (const [column, { via }] of Object.entries(request.personal))

@@ -56,14 +56,6 @@ export const linkRemovedNotice = defineNotice({
     `removed the link from ${name} to ${earlier}; erasures no longer follow it`,
 });
 
-export const linkAfterErasuresNotice = defineNotice({
-  code: 'load.link_after_erasures',
-  harmlessBecause:
-    'The link only adds to what erasures reach: the rows were stored before, and later erasures follow it.',
-  message: ({ name }: { name: string }) =>
-    `earlier erasures did not follow the link from ${name}: repeat \`lastro erase CPF --reference REFERENCE\` for each one that \`lastro suppression\` lists, unless the person has come back. That finds their rows only if the link leads to its table's key, or to a column that was linked at the time`,
-});
-
 export const linkSuggestedNotice = defineNotice({
   code: 'load.link_suggested',
   harmlessBecause:

@@ -27,7 +27,6 @@ import {
 import { ExpectedError } from '../platform/errors.ts';
 import { findColumn } from './inputs/schema.ts';
 import {
-  linkAfterErasuresNotice,
   linkRemovedNotice,
   linkReplacedNotice,
   linkSuggestedNotice,
@@ -192,13 +191,9 @@ export const withPersonalColumns = async (
   return { ...work, request: { ...request, personal } };
 };
 
-/**
- * Adds a notice for each `via` link (a column's reference to a table of people) that the load removes or replaces. For
- * a new link, warns that people who were erased before the link existed must be erased again.
- */
-export const noteLinkChanges = ({ request, target, screening, notices }: Work, before: Table): void => {
+/** Adds a notice for each `via` link (a column's reference to a table of people) that the load removes or replaces. */
+export const noteLinkChanges = ({ request, notices }: Work, before: Table): void => {
   const known = new Map(declaredPersonal(before.metadata.properties));
-  const mayHaveErasedPeople = target.columns.length > 0 && !screening.isIdle;
 
   for (const [name, column] of Object.entries(request.personal ?? {})) {
     const earlier = known.get(name)?.via;
@@ -206,7 +201,6 @@ export const noteLinkChanges = ({ request, target, screening, notices }: Work, b
 
     if (column.via && earlier) notices.push(linkReplacedNotice({ name, earlier, via: column.via }));
     if (!column.via) notices.push(linkRemovedNotice({ name, earlier }));
-    else if (mayHaveErasedPeople) notices.push(linkAfterErasuresNotice({ name }));
   }
 };
 

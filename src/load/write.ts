@@ -45,6 +45,7 @@ import type { Work } from './work.ts';
 import { tableChanges } from './writing/changes.ts';
 import { keepComments } from './writing/comments.ts';
 import { openPartWriter, type WrittenPart } from './writing/data-files.ts';
+import { screenLinkedRows } from './writing/late-links.ts';
 import { quarantineChange } from './writing/quarantine.ts';
 import { applyReaders, narrowReaders } from './writing/readers.ts';
 import type { Part } from './writing/relations.ts';
@@ -270,6 +271,8 @@ export const writeAndCommit = async (
   const staged = await stage(work, selection, reading, run);
   await selection.checkUnchanged();
   run.signal.throwIfAborted();
+
+  await screenLinkedRows(work, staged.basis);
 
   // Restrict access before the commit and grant new access after it, so that a killed load exposes no data.
   await narrowReaders(deps, request, fence);

@@ -77,7 +77,7 @@ it('the receipt states an ended suppression, and erasing again keeps out the ear
   expect(await receipt()).toMatchObject({ kept: [{ id: 'core.contratos', ground: 'retention' }] });
 });
 
-it("a declaration takes the file's column names, and a load reports a late link and a removed one", async () => {
+it("a declaration takes the file's column names, and a load reports a removed link", async () => {
   const load = (...flags: string[]) =>
     bank.load(
       'core.cartoes',
@@ -89,10 +89,32 @@ it("a declaration takes the file's column names, and a load reports a late link 
   await bank.erase(zilda, '--block');
 
   const link = ['--personal', 'codCliente:delete:via=core.clientes', '--retain', 'closedOn:1825'];
-  expect(await load(...link)).toContain('earlier erasures did not follow the link from cod_cliente');
+  await load(...link);
   expect(await bank.lines('SELECT cod_cliente FROM core.cartoes')).toEqual(['2']);
-  expect(await load(...link)).not.toContain('earlier erasures');
   expect(await load('--personal', 'codCliente:clear:via=none')).toContain(
     'removed the link from cod_cliente',
   );
+});
+
+it('a late link records the stored rows of erased people for the officer, and is silent if there are none', async () => {
+  await bank.loadDeclared('clientes');
+  await bank.erase(zilda);
+  const linkLate = async (table: string, ...rows: string[]): Promise<string> => {
+    await bank.load(table, ['titular,n', ...rows]);
+    return bank.load(
+      table,
+      ['titular,n', '2,9'],
+      '--personal',
+      'titular:delete:via=core.clientes.cod_cliente',
+    );
+  };
+
+  expect(await linkLate('core.outros', '2,1')).not.toMatch(/eras/);
+  expect(await receiptText()).not.toContain('core.cartoes');
+
+  expect(await linkLate('core.cartoes', '770077,1')).toContain('1 record of people who were erased (L1)');
+  expect(await receiptText()).toContain('core.cartoes');
+
+  await bank.erase(zilda);
+  expect(await bank.lines('SELECT titular FROM core.cartoes')).toEqual(['2']);
 });
