@@ -50,7 +50,7 @@ const policyOfRead = async (
   if (reader.readsUndeclared)
     return loadPolicy(policies, [table, { schema, properties: read.properties, sequence }], read.find);
 
-  const { properties, ...lookup } = (await read.examined?.()) ?? read;
+  const { properties, ...lookup } = (await read.examined?.(policies)) ?? read;
   return loadReaderPolicy(policies, [table, { schema, properties, sequence }], lookup);
 };
 

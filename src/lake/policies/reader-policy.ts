@@ -29,7 +29,7 @@ import {
 import { readerMasksOf } from './found-masks.ts';
 import { type NearMiss, upstreamNearMisses } from './misspelt-entries.ts';
 import { builtInTables, unmatchedEntries } from './policies.ts';
-import { mergePersonal, type TablePolicy } from './table-policy.ts';
+import { mergePersonal, ownPolicy, type TablePolicy } from './table-policy.ts';
 
 /** What this process has found in each unexamined table, with the state of the table that it looked at. */
 const examinations = new Map<
@@ -53,7 +53,7 @@ const examineOnce = (lake: Lake, table: Table): Promise<RememberedMasks> => {
 };
 
 /** Returns the table with the masks that its stored rows need. It changes nothing in the lake. */
-const examinedTable = async (lake: Lake, table: Table): Promise<Table> => {
+const examinedTable = async (lake: Lake, policies: Policies, table: Table): Promise<Table> => {
   const name = formatTableName(table.name);
   const { properties, snapshots } = table.metadata;
   const followsOthers =
@@ -61,24 +61,24 @@ const examinedTable = async (lake: Lake, table: Table): Promise<Table> => {
   if (followsOthers || snapshots.length === 0) return table;
 
   const masks = rememberedMasks(properties);
-  if (masks.examined && !hasLink(declaredPersonal(properties))) {
+  const isLinked = hasLink([...declaredPersonal(properties), ...ownPolicy(policies, name).personal]);
+  if (masks.examined && !isLinked) {
     return table;
   }
 
-  const needed = masks.examined
-    ? (await import('./masks/examine.ts')).examineLinked(table, masks)
-    : await examineOnce(lake, table);
+  const examined = masks.examined ? masks : await examineOnce(lake, table);
+  const needed = isLinked ? (await import('./masks/examine.ts')).examineLinked(table, examined) : examined;
   const change = masksChange(properties, needed);
   return { ...table, metadata: { ...table.metadata, properties: { ...properties, ...change } } };
 };
 
 /** Like `factsFinder`, for examined tables. A source whose files cannot be read still gives its declared masks. */
 const examinedFinder =
-  (lake: Lake, versions: Versions) =>
+  (lake: Lake, policies: Policies, versions: Versions) =>
   async (name: string): Promise<TableFacts | null> => {
     const table = await inspectTable(lake, name);
     if (isUnreadable(table)) return unreadableFacts;
-    return table && factsOf(await examinedTable(lake, table).catch(() => table), versions);
+    return table && factsOf(await examinedTable(lake, policies, table).catch(() => table), versions);
   };
 
 type Named = readonly [table: string, facts: TableFacts];
@@ -143,8 +143,12 @@ export const decideReaderPolicy = (policies: Policies, table: string, known: Kno
   return forReaders(policies, decidePolicy(policies, table, known), misspelt);
 };
 
-const lookupIn = (lake: Lake, versions: Versions): Pick<TableRead, 'find' | 'tableNames'> => ({
-  find: examinedFinder(lake, versions),
+const lookupIn = (
+  lake: Lake,
+  policies: Policies,
+  versions: Versions,
+): Pick<TableRead, 'find' | 'tableNames'> => ({
+  find: examinedFinder(lake, policies, versions),
   tableNames: async () => (await listTables(lake)).map(formatTableName),
 });
 
@@ -155,8 +159,8 @@ export const readerPolicy = async (
   table: Table,
   versions: Versions = 'current',
 ): Promise<TablePolicy> => {
-  const facts = factsOf(await examinedTable(lake, table), versions);
-  return loadReaderPolicy(policies, [formatTableName(table.name), facts], lookupIn(lake, versions));
+  const facts = factsOf(await examinedTable(lake, policies, table), versions);
+  return loadReaderPolicy(policies, [formatTableName(table.name), facts], lookupIn(lake, policies, versions));
 };
 
 /** `governedLake` for a reader, with the examined facts of all tables. One that cannot be examined is unreadable. */
@@ -172,7 +176,7 @@ export const readersLake = async (
   for (const table of tables) {
     const name = formatTableName(table.name);
     try {
-      examined.set(name, await examinedTable(lake, table));
+      examined.set(name, await examinedTable(lake, policies, table));
     } catch (error) {
       unreadable.push({
         name,
@@ -194,7 +198,7 @@ export const readersLake = async (
 /** Returns the `examined` of a query's read of a table. */
 export const examinedRead =
   (lake: Lake, table: Table, versions: Versions): TableRead['examined'] =>
-  async () => ({
-    properties: (await examinedTable(lake, table)).metadata.properties,
-    ...lookupIn(lake, versions),
+  async (policies) => ({
+    properties: (await examinedTable(lake, policies, table)).metadata.properties,
+    ...lookupIn(lake, policies, versions),
   });

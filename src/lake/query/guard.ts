@@ -1,6 +1,7 @@
 import { quoteName } from '../../platform/duckdb/session.ts';
 import type { QueryNotice } from '../../shared/wording/query-notices.ts';
 import type { TableFacts, TableProperties } from '../iceberg/governance.ts';
+import type { Policies } from '../iceberg/policy-schema.ts';
 import { type Predicate, predicateSql } from '../iceberg/scan/predicate.ts';
 import type { Schema } from '../iceberg/schema/schema.ts';
 
@@ -26,7 +27,7 @@ export type TableRead = {
   /** Lists the lake's tables. */
   readonly tableNames?: () => Promise<readonly string[]>;
   /** Gives `properties` and `find` with the masks of personal data that no commit has examined. It may read rows. */
-  readonly examined?: () => Promise<Pick<TableRead, 'properties' | 'find' | 'tableNames'>>;
+  readonly examined?: (policies: Policies) => Promise<Pick<TableRead, 'properties' | 'find' | 'tableNames'>>;
 };
 
 /** The rows and columns of a table that a caller may see. */

@@ -433,3 +433,15 @@ it('masks the names and contacts of a linked table, also if the link comes after
   await bank.load('core.entregas', rows, ...declarations.contratos);
   expect(await explain('core.entregas')).toContain('endereco (hidden), fax (masked)');
 });
+
+it('masks the stored names and contacts of a table as soon as the policy file links it', async () => {
+  await bank.loadDeclared('clientes');
+  await bank.load('core.entregas', ['cod_cliente,endereco,fax', '2,Rua das Flores 10,1139235566']);
+  await bank.setPolicy('core.entregas', {
+    cod_cliente: { shown: 'clear', erase: 'delete', via: 'core.clientes' },
+  });
+
+  expect((await bank.attempt('access', 'explain', '--table', 'core.entregas')).stdout).toContain(
+    'endereco (hidden), fax (masked)',
+  );
+});
