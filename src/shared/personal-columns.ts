@@ -103,6 +103,17 @@ export const kindBesideCpfs = (
   return hasWord(name, nameWords) || hasFullNames ? 'name' : undefined;
 };
 
+const identifierWords =
+  'id|uuid|cod|codigo|code|cd|num|numero|number|nr|nro|chave|key|matricula|contrato|contract|conta|account|cartao|card|proposta|pedido|ordem|order|cpf|cnpj|documento|login|e?mail';
+const periodWords = 'ano|year|mes|month|dia|day|parcela|installment';
+
+/** Whether a column's name says that it identifies a person or one person's record, as `cod_cliente` does and `cod_produto` does not. */
+export const isNamedAsIdentifier = (column: string): boolean => {
+  const qualifiers = wordsOf(column).filter((word) => !hasWord(word, identifierWords));
+  const isOfThing = qualifiers.some((word) => hasWord(word, thingWords, periodWords));
+  return !isOfThing && hasWord(column, identifierWords, nameWords, phoneWords, personWords);
+};
+
 /** A mask shows a part of a CPF, an e-mail address or a phone number. Of anything else it would show nothing. */
 export const shownAs = (column: string, kind: PersonalKind): 'masked' | 'hidden' =>
   kind === 'cpf' || (kind === 'contact' && !hasWord(column, addressWords)) || hasWord(column, 'e?mail')

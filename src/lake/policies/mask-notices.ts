@@ -2,13 +2,14 @@ import { violation } from '../../shared/wording/violations/violations.ts';
 import { comparedNames, observeComparisons } from '../lineage/comparisons.ts';
 import { type Relation, UntraceableError } from '../lineage/expressions.ts';
 import { type Origin, originOf } from '../lineage/lineage.ts';
-import { observeSoleKeys } from '../lineage/sole-keys.ts';
+import { observeKeys, type SourceKey } from '../lineage/source-keys.ts';
 import { type Trace, traceQuery } from '../lineage/trace-query.ts';
 import { givenValue, type Statement } from '../query/duckdb-statement.ts';
 import { QueryError } from '../query/engine.ts';
 import type { MaskNotice, TableAccess, TableRead } from '../query/guard.ts';
 import { type Node, nodes, text } from '../query/parse-tree/node.ts';
 import { visibleCnpj } from './column-masks.ts';
+import { tellsPeopleApart } from './identifying-columns.ts';
 import { pseudonymName, pseudonymSuffix } from './pseudonyms.ts';
 
 type TableSource = Pick<TableRead, 'table' | 'schema' | 'columns'> & { readonly access: TableAccess };
@@ -19,14 +20,16 @@ export type QuerySource = TableSource | { readonly view: Node };
 const has = (names: TableRead['columns'], column: string): boolean =>
   names === 'all' || names.has(column.toLowerCase());
 
-/** A table's columns. Only masked ones and pseudonyms have an origin. */
-const tableRelation = ({ table, schema, access: { masks, added } }: TableSource): Relation => ({
-  columns: [...schema.fields.map(({ name }) => name), ...(added?.keys() ?? [])].map((name) => ({
-    name: name.toLowerCase(),
-    copies: masks.has(name) || added?.has(name) ? [originOf(table, name)] : [],
-    uses: [],
-    pins: [],
-  })),
+/** A table's columns. Only masked ones, pseudonyms and the `alsoTraced` have an origin. */
+const tableRelation = (
+  { table, schema, access: { masks, added } }: TableSource,
+  alsoTraced: readonly Origin[],
+): Relation => ({
+  columns: [...schema.fields.map(({ name }) => name), ...(added?.keys() ?? [])].map((name) => {
+    const origin = originOf(table, name);
+    const isTraced = masks.has(name) || added?.has(name) || alsoTraced.includes(origin);
+    return { name: name.toLowerCase(), copies: isTraced ? [origin] : [], uses: [], pins: [] };
+  }),
   reads: [],
 });
 
@@ -45,10 +48,15 @@ const isCnpjFilter = ({ type, left, right, children }: Node, named: Statement['n
   return others.length === 1 && others[0]?.class === 'COLUMN_REF';
 };
 
-const relationIn = (sources: ReadonlyMap<Node, QuerySource>, node: Node, trace: Trace): Relation => {
+const relationIn = (
+  sources: ReadonlyMap<Node, QuerySource>,
+  node: Node,
+  trace: Trace,
+  alsoTraced: readonly Origin[] = [],
+): Relation => {
   const source = sources.get(node);
   if (!source) throw new UntraceableError('a table with the name of a CTE');
-  return 'view' in source ? traceQuery(source.view, trace) : tableRelation(source);
+  return 'view' in source ? traceQuery(source.view, trace) : tableRelation(source, alsoTraced);
 };
 
 /** Returns the positions of the result's columns that come from a column whose values the reader gets as null. */
@@ -132,21 +140,27 @@ export const findMaskNotices = (
   return possible.length === 0 ? [] : possible.filter(comparisonTest(statement, sources));
 };
 
-/** Returns the keys of a query that have only masked columns and pseudonyms. It has none if it cannot be traced. */
-const soleKeysOf = ({ tree }: Statement, sources: ReadonlyMap<Node, QuerySource>): (readonly Origin[])[] => {
-  const keys: (readonly Origin[])[] = [];
-  const observeKeys = observeSoleKeys((key) => keys.push(key));
+/** Returns the keys of a query. It has none if it cannot be traced. */
+const keysOf = ({ tree }: Statement, sources: ReadonlyMap<Node, QuerySource>): SourceKey[] => {
+  const identifying = [...sources.values()]
+    .filter((source) => 'table' in source)
+    .flatMap(({ table, schema }) =>
+      schema.fields.filter(tellsPeopleApart).map(({ name }) => originOf(table, name)),
+    );
+
+  const keys: SourceKey[] = [];
+  const collect = observeKeys((key) => keys.push(key));
   const limitWork = observeComparisons(() => {});
 
   // A reader cannot correct the SQL of a view, so its own keys do not count.
   const ofViews: Trace = {
     conditions: new Set(),
     matches: [],
-    relationOf: (node) => relationIn(sources, node, ofViews),
+    relationOf: (node) => relationIn(sources, node, ofViews, identifying),
   };
   const observe: Trace['observe'] = (node, scope) => {
     limitWork(node, scope);
-    observeKeys(node, scope);
+    collect(node, scope);
   };
 
   try {
@@ -158,7 +172,7 @@ const soleKeysOf = ({ tree }: Statement, sources: ReadonlyMap<Node, QuerySource>
   }
 };
 
-/** @throws QueryError if a query groups, counts or joins people by the mask of their CPF alone, which mixes them up */
+/** @throws QueryError if a query groups, counts or joins by the mask of a CPF, and nothing else in that key tells people apart */
 export const refuseMaskedKeys = (statement: Statement, sources: ReadonlyMap<Node, QuerySource>): void => {
   const tables = [...sources.values()].filter((source) => 'table' in source);
   const cpfs = tables.flatMap(({ table, access }) =>
@@ -169,9 +183,10 @@ export const refuseMaskedKeys = (statement: Statement, sources: ReadonlyMap<Node
   const masked = new Set(
     tables.flatMap(({ table, access }) => [...access.masks.keys()].map((column) => originOf(table, column))),
   );
-  const origins = soleKeysOf(statement, sources)
-    .filter((key) => key.every((origin) => masked.has(origin)))
-    .flat();
+  const areMasked = (origins: readonly Origin[]): boolean => origins.every((origin) => masked.has(origin));
+  const origins = keysOf(statement, sources)
+    .filter(({ compared }) => areMasked(compared))
+    .flatMap(({ parts }) => parts.flat());
 
   const used = cpfs.find(({ table, column }) => origins.includes(originOf(table, column)));
   if (used) {

@@ -51,6 +51,13 @@ beforeAll(async () => {
        UNION ALL SELECT unnest(['11.222.333/0001-81', '11222333000181']), 'PJ'
        UNION ALL SELECT unnest(['Maria', '', '0', '01310-100', NULL]), 'XX'))`,
   );
+  const columns = [
+    ...['cpf', 'contrato', 'cod_produto'].map((name) => ({ name, type: 'string' }) as const),
+    { name: 'valor', type: 'double' },
+    { name: 'pago_em', type: 'timestamp' },
+  ] as const;
+  const contracts = await test.create('an.c', { columns: [...columns], readers: 'lake', owner: 'test' });
+  await declarePersonal(test.lake, contracts, { cpf: 'masked' });
   await declareViews(database.pool, [{ name: 'an.v', about: '', sql: 'SELECT cpf AS quem, uf FROM an.t' }]);
 });
 afterAll(async () => {
@@ -168,6 +175,12 @@ describe('a query that tells people apart by their masks alone', () => {
     "SELECT count(*) FROM an.t a LEFT JOIN an.v b ON a.cpf = b.quem AND b.uf = 'SP'",
     'SELECT count(*) FROM an.t a, an.v b WHERE a.cpf = b.quem',
     'SELECT uf FROM an.t WHERE cpf IN (SELECT quem FROM an.v)',
+    'SELECT uf, cpf, count(*) FROM an.t GROUP BY ALL',
+    'SELECT count(*) FROM an.t a JOIN an.t b USING (uf, cpf)',
+    'SELECT count(*) FROM an.t a JOIN an.t b ON a.uf = b.uf WHERE a.cpf = b.cpf',
+    'SELECT cod_produto, cpf, sum(valor) FROM an.c GROUP BY ALL',
+    "SELECT date_trunc('month', pago_em), cpf, sum(valor) FROM an.c GROUP BY 1, 2",
+    'SELECT count(*) FROM an.c a JOIN an.c b ON a.cpf = b.cpf AND a.pago_em < b.pago_em',
   ])('is refused, and is told the pseudonym: %s', async (sql) => {
     await expect(run(sql)).rejects.toMatchObject({
       message: expect.stringMatching(/cpf(_numero)?_pseudonimo/),
@@ -184,10 +197,12 @@ describe('a query that tells people apart by their masks alone', () => {
 
 describe('the notice of a masked column', () => {
   it.each([
-    'SELECT uf, cpf, count(*) FROM an.t GROUP BY ALL',
+    'SELECT contrato, cpf, count(*) FROM an.c GROUP BY ALL',
+    'SELECT DISTINCT * FROM an.c',
+    'SELECT DISTINCT cpf, valor FROM an.c',
+    'WITH x AS (SELECT contrato AS k, cpf FROM an.c) SELECT count(*) FROM x a JOIN x b USING (k, cpf)',
+    'SELECT count(*) FROM an.c a JOIN an.c b ON a.contrato = b.contrato WHERE a.cpf = b.cpf',
     'SELECT length(cpf), count(*) FROM an.t GROUP BY 1',
-    'SELECT count(*) FROM an.t a JOIN an.t b USING (uf, cpf)',
-    'SELECT count(*) FROM an.t a JOIN an.t b ON a.uf = b.uf WHERE a.cpf = b.cpf',
     "SELECT uf FROM an.t JOIN (SELECT '11222333000181' AS cpf) USING (cpf)",
     `SELECT uf FROM an.t WHERE cpf = '${cpf}'`,
     `SELECT uf FROM an.t WHERE cpf IN ('11222333000181', '${cpf}')`,
@@ -200,7 +215,7 @@ describe('the notice of a masked column', () => {
     'SELECT count(DISTINCT x) FROM (SELECT cpf AS x FROM an.t TABLESAMPLE 5)',
   ])('is given for %s', async (sql) => {
     expect((await run(sql)).notices).toMatchObject([
-      { table: 'an.t', column: 'cpf', pseudonym: 'cpf_pseudonimo' },
+      { table: /an\.\w/.exec(sql)?.[0], column: 'cpf', pseudonym: 'cpf_pseudonimo' },
     ]);
   });
 

@@ -1,7 +1,7 @@
 import type { HarmlessCode } from './harmless.ts';
 
 type QueryNoticeCode = HarmlessCode<{
-  masked_column: 'A query that tells people apart by a mask alone is refused. This one stores nothing, and compares the values that the reader sees.';
+  masked_column: 'A query that groups, counts or joins by a masked CPF is refused, unless its key also has a column that tells people apart. This one stores nothing, and compares the values that the reader sees.';
   hidden_default: 'The parameter is visibly empty, and only a value that may be personal is withheld.';
   not_a_pseudonym: 'The comparison is evaluated as written, and matches nobody instead of somebody else.';
   null_pseudonym: 'The pseudonym is null, never that of somebody else, and the query stores nothing.';

@@ -1,6 +1,6 @@
 /**
- * Finds where a query groups, counts or joins by nothing but unchanged source columns. If those are masked, nothing
- * else in the query keeps different people apart.
+ * Finds the unchanged source columns by which a query groups, counts or joins. If one is masked, only the others of
+ * its key can keep different people apart.
  */
 
 import { constantOf } from '../query/duckdb-statement.ts';
@@ -45,30 +45,39 @@ const groupingKeys = (query: Node, scope: Scope): Key[] => {
 const joinsIn = (from: unknown): Node[] =>
   isNode(from) && from.type === 'JOIN' ? [from, ...joinsIn(from.left), ...joinsIn(from.right)] : [];
 
-/**
- * Returns an observer for `traceQuery`.
- * @param found called with the source columns of each such key
- */
-export const observeSoleKeys = (found: (key: readonly Origin[]) => void) => {
+export type SourceKey = {
+  /** The source columns of each part that has only unchanged ones. */
+  readonly parts: readonly (readonly Origin[])[];
+  /** Every source column that is compared unchanged, in the key or in a condition that completes it. */
+  readonly compared: readonly Origin[];
+};
+
+/** Returns an observer for `traceQuery`, which calls `found` for each key. */
+export const observeKeys = (found: (key: SourceKey) => void) => {
+  const report = (key: Key, completion: Key = []): void =>
+    found({
+      parts: key.filter(isCopy).map((part) => allOrigins(part)),
+      compared: [...key, ...completion].flat().flatMap(({ copies }) => copies),
+    });
+
   const results = new Map<unknown, readonly Flow[]>();
   const joinKeys = new Map<Node, Key>();
 
-  /** The key by which one term of a condition matches rows. It is empty for a filter on one column. */
+  /** The key by which one term of a condition matches rows. It is empty unless the term equates two columns. */
   const termKey = (term: Node, scope: Scope): Key => {
     if (
       term.type === 'COMPARE_EQUAL' &&
       [term.left, term.right].every((side) => columnOf(side, scope).length > 0)
     ) {
-      return [columnOf(term.left, scope), columnOf(term.right, scope)];
+      return [[...columnOf(term.left, scope), ...columnOf(term.right, scope)]];
     }
 
     const [tested = term] = term.type === 'OPERATOR_NOT' ? nodes(term.children) : [];
-    if (tested.subquery_type === 'ANY' && isNode(tested.subquery)) {
-      return [columnOf(tested.child, scope), results.get(tested.subquery.node) ?? []];
-    }
-
-    const columns = ownNodes(term).filter((node) => node.class === 'COLUMN_REF');
-    return columns.length > 1 ? [[]] : [];
+    const sides =
+      tested.subquery_type === 'ANY' && isNode(tested.subquery)
+        ? [columnOf(tested.child, scope), results.get(tested.subquery.node) ?? []]
+        : [[]];
+    return sides.every((side) => side.length > 0) ? [sides.flat()] : [];
   };
   const conditionKey = (condition: unknown, scope: Scope): Key =>
     termsOf([condition]).flatMap((term) => termKey(term, scope));
@@ -84,14 +93,13 @@ export const observeSoleKeys = (found: (key: readonly Origin[]) => void) => {
     // WHERE may complete the key of any join.
     const where = conditionKey(node.where_clause, scope);
     const joins = joinsIn(node.from_table).map((join) => joinKeys.get(join) ?? []);
-    const keys = [
-      ...groupingKeys(node, scope),
-      ...joins.filter((key) => key.length > 0).map((key) => [...key, ...where]),
-      [...where, ...joins.flat()],
-    ];
 
-    for (const key of keys.filter((each) => each.length > 0 && each.every(isCopy))) {
-      found(allOrigins(key.flat()));
+    for (const key of groupingKeys(node, scope)) {
+      report(key);
     }
+    for (const key of joins) {
+      report(key, where);
+    }
+    report(where, joins.flat());
   };
 };
