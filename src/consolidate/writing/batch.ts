@@ -10,6 +10,7 @@ import type { BatchReading } from '../reading/pool.ts';
 import { fileStates } from '../reading/protocol.ts';
 import { batchCommitId, type Summary, type TableRun } from '../runs.ts';
 import { findCorrected, removalsOf, retireVersions } from './changed-files.ts';
+import { closeCompleted, findCompleted } from './completed-entries.ts';
 import { batchOffsets, ingestedOffsets, storeOffsets, type TopicOffsets } from './offsets.ts';
 import { type BatchFacts, stagedQueries, type WriteDeps, writeEvents, writeQuarantine } from './parquet.ts';
 import { formerSourcesOfRun, ingestedHere, storeIngested } from './processed-objects.ts';
@@ -41,6 +42,9 @@ export const writeBatch = async (
   const staged = readAgain.length > 0 ? stagedQueries(reading, facts) : undefined;
   const compared = { sourceUrl: facts.sourceUrl, keys: without(readAgain, ofKafka) };
   const corrected = staged ? await findCorrected(deps, tables.events, { ...staged, ...compared }) : [];
+  const completed = staged
+    ? await findCompleted(deps, tables, { ...staged, ...compared, keys: readAgain })
+    : [];
 
   const rewritten = without(
     readAgain,
@@ -58,7 +62,7 @@ export const writeBatch = async (
   const overwritten =
     formerSources.length > 0 ? await ingestedHere(deps.pool, tables.name, facts.sourceUrl, ofKafka) : ofKafka;
   const tags = appendTags(tables.events, facts.ingestedAt, reading.wrappedTopics);
-  return { batch, reading, offsets, before, events, quarantine, overwritten, corrected, tags };
+  return { batch, reading, offsets, before, events, quarantine, overwritten, corrected, completed, tags };
 };
 
 type WrittenBatch = Awaited<ReturnType<typeof writeBatch>>;
@@ -193,6 +197,7 @@ export const commitBatch = async (
       if (countOffsets(taken) !== countOffsets(written.before)) throw new OffsetConflictError();
     }
     await retireVersions(tx, run, written.corrected);
+    await closeCompleted(tx, run, written.completed);
     await storeIngested(tx, run, index, written.batch, written.reading);
     await storeOffsets(tx, run, index, written.offsets);
     const committed = { counts, snapshotId: snapshots[run.table] ?? null };

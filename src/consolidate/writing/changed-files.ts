@@ -50,7 +50,7 @@ const findChanged = async (
     keys.map((key) => `(${quoteText(key)})`),
   );
   const replays = await deps.pool.query<{ run_id: string }>(
-    'SELECT DISTINCT run_id FROM consolidate_replays WHERE table_name = $1',
+    `SELECT DISTINCT run_id FROM consolidate_replays JOIN runs USING (run_id) WHERE table_name = $1 AND kind = 'replay'`,
     [name],
   );
   const replayIds = ['', ...replays.rows.map((row) => row.run_id)].map(quoteText).join(', ');

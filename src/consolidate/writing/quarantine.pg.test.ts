@@ -77,10 +77,32 @@ describe('quarantine', () => {
     expect(await listQuarantine(fixture.deps, table)).toHaveLength(2);
   });
 
+  it('a file that is read whole closes the entry of its cut document, until that run is rolled back', async () => {
+    const whole = '{"a":1}\n{"a":2}\n';
+    const openKeys = async () =>
+      (await listQuarantine(fixture.deps, table)).map(({ objectKey }) => objectKey);
+    await fixture.put('grown.ndjson', whole.slice(0, -3));
+    await fixture.put('other.json', '{"b":');
+    await fixture.put('packed.ndjson.gz', gzipSync(whole).subarray(0, 15));
+    await fixture.run();
+
+    await fixture.put('grown.ndjson', whole, 5);
+    await fixture.put('other.json', '{"c":1}', 5);
+    await fixture.put('packed.ndjson.gz', gzipSync(whole), 5);
+    const { runId } = await fixture.run();
+    expect(await openKeys()).toEqual(['other.json']);
+
+    await fixture.put('grown.ndjson', '{"a":1}\n{"a":3}\n', 9);
+    await expect(fixture.run()).rejects.toThrow('grown.ndjson changed after loading');
+
+    await rollbackRun(fixture.deps, { runId: runId ?? '' });
+    expect(await openKeys()).toHaveLength(3);
+  });
+
   it('a replay closes an entry without storing a document that a later version of its file gave', async () => {
     const [whole, cut, other] = ['{"a":1}', '{"a":', '{"b":1}'];
     const files = [
-      { key: 'day/completed.json', before: cut, after: whole, rows: 0 },
+      { key: 'day/corrected.json', before: `${cut}}`, after: whole, rows: 0 },
       { key: 'moved.ndjson', before: cut, after: `${other}\n${whole}`, rows: 0 },
       { key: 'replaced.ndjson', before: `${whole}\n${cut}`, after: other, rows: 1 },
       { key: 'same.ndjson', before: `${whole}\n${cut}`, after: `${whole}\n${cut}`, rows: 1 },

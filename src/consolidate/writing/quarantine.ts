@@ -76,7 +76,8 @@ const readPieces = async <Piece extends { readonly id: string }>(
  */
 const replaysOf = async (db: Db, table: string, ids: readonly string[]): Promise<Map<string, string>> => {
   const found = await db.query<{ quarantine_id: string; run_id: string }>(
-    'SELECT quarantine_id, run_id FROM consolidate_replays WHERE table_name = $1 AND quarantine_id = ANY ($2)',
+    `SELECT quarantine_id, run_id FROM consolidate_replays JOIN runs USING (run_id)
+     WHERE table_name = $1 AND quarantine_id = ANY ($2) AND kind = 'replay'`,
     [table, ids],
   );
   return new Map(found.rows.map(({ quarantine_id, run_id }) => [quarantine_id, run_id]));
