@@ -8,6 +8,9 @@ import { changedFilesProperty } from './changed-files.ts';
 import { insertRows } from './repeated-lines.ts';
 import { quarantineTable } from './tables.ts';
 
+/** The faults that a half-written file can have. */
+const cutReasons = ['truncated', 'bad_gzip', 'bad_avro', 'empty'];
+
 type ReadAgain = {
   readonly sourceUrl: string;
   readonly keys: readonly string[];
@@ -16,8 +19,8 @@ type ReadAgain = {
 };
 
 /**
- * Returns the ids of the entries whose cut document is whole in the new version of its file. The bytes of a cut gzip
- * stream or log record cannot be compared, so any valid version completes them, unless it is a new delivery.
+ * Returns the ids of the entries whose cut document is whole in the new version of its file. The bytes of a packed
+ * file or a log record cannot be compared, so any valid version completes them, unless it is a new delivery.
  */
 export const findCompleted = async (
   deps: RewriteDeps,
@@ -38,16 +41,16 @@ export const findCompleted = async (
   );
 
   const isDelivery = tables.events.metadata.properties[changedFilesProperty] === 'delivery';
-  const isOpaque = storedFormat(tables.events) ? 'true' : `q.reason = 'bad_gzip'`;
+  const isOpaque = storedFormat(tables.events) ? 'true' : `q.reason <> 'truncated'`;
   using stored = await scan(deps, quarantine, {
-    filter: [{ column: 'reason', op: 'in', values: ['truncated', 'bad_gzip'] }],
+    filter: [{ column: 'reason', op: 'in', values: cutReasons }],
   });
   const rows = await allRows(
     connection,
     `WITH cut AS (SELECT q.id, v.key, q.position, hex(q.raw) AS start, ${!isDelivery} AND ${isOpaque} AS is_replaced
                   FROM ${stored.relation} q
                   JOIN new_versions v ON q.source || '/' || q.object_key = ${quoteText(`${sourceUrl}/`)} || v.key
-                  WHERE q.reason IN ('truncated', 'bad_gzip'))
+                  WHERE q.reason IN (${cutReasons.map(quoteText)}))
      SELECT DISTINCT id FROM cut JOIN (${events}) e ON e.object_key = cut.key
      WHERE is_replaced OR (start <> '' AND e.position = cut.position AND starts_with(hex(encode(e.document)), start))`,
   );
