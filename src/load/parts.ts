@@ -1,9 +1,10 @@
 /** Opens a load's inspected files as SQL relations with the table's columns. */
 import { allRows, type DuckSession } from '../platform/duckdb/session.ts';
 import { sizeOf } from '../platform/io/source.ts';
-import { countLoadedLines, earlierVersions } from './changed-files/earlier-version.ts';
+import { earlierVersions } from './changed-files/earlier-version.ts';
 import { asExtension, asNewVersion } from './changed-files/new-version.ts';
 import { hasLines } from './inputs/input.ts';
+import { countLoadedLines } from './inputs/loaded-lines.ts';
 import { zoneIn } from './inputs/schema.ts';
 import type { RecordedFile } from './journal.ts';
 import { type Reading, readingOptions } from './reading.ts';

@@ -1,16 +1,16 @@
 /** `lastro pipeline run --refill` is a request that stays open until a run has fetched without a failure. */
 
+import type { Pool } from 'pg';
 import { letIn } from '../platform/ledger/kept-out.ts';
 import * as ledger from '../platform/ledger/ledger.ts';
 import { allIntervals } from '../platform/ledger/queries.ts';
 import { type Db, transaction } from '../platform/postgres/pool.ts';
 import type { Pipeline } from './definition/declaration.ts';
 import { type CadenceName, cadencesOf } from './definition/windows.ts';
-import type { PipelineDeps } from './types.ts';
 
 /** Opens the request, and plans every hole at once, so that those after a failed window stay due too. */
 export const requestRefill = (
-  { pool }: Pick<PipelineDeps, 'pool'>,
+  pool: Pool,
   pipeline: Pipeline,
   cadence: CadenceName | undefined,
 ): Promise<void> =>

@@ -282,7 +282,7 @@ const loadIfDue = async (
   const { deps, pipeline } = run;
   const loadsDue = options.windows === undefined;
   if (loadsDue && options.refill) {
-    await requestRefill(deps, pipeline, options.cadence);
+    await requestRefill(deps.pool, pipeline, options.cadence);
   }
 
   const refill = loadsDue ? await openRefill(deps.pool, pipeline) : undefined;

@@ -54,6 +54,7 @@ const pipelines = [
   ...['streams', 'sql-lineage', 'schema', 'capture', 'quality', 'transform', 'compare'],
   ...[
     'empty-windows.ts',
+    'refills.ts',
     'due-windows.ts',
     'due-checks.ts',
     'missing-windows.ts',

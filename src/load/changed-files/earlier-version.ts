@@ -1,11 +1,9 @@
-/** Finds the loaded file of which an appended file is a new version, and the lines that both begin with. */
-import { createHash } from 'node:crypto';
+/** Finds the loaded file of which an appended file is a new version. */
 import { existsSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
-import { chunksOf } from '../../platform/io/source.ts';
 import type { SourceFile } from '../inputs/input.ts';
 import { isSamePartition } from '../inputs/partitions.ts';
-import { hashLength, type LoadedFile, type RecordedFile, sheetIn } from '../journal.ts';
+import { hashLength, type RecordedFile, sheetIn } from '../journal.ts';
 import { recordedName } from '../sources/files.ts';
 import { modeOf } from '../summary.ts';
 import type { Work } from '../work.ts';
@@ -40,41 +38,4 @@ export const earlierVersions = ({
       alike.findLast(({ name }) => isFormerPath(name, path));
     return earlier?.fingerprint === file.fingerprint ? undefined : earlier;
   };
-};
-
-const [lineFeed, carriageReturn] = [0x0a, 0x0d];
-
-/** If a text file begins with the whole lines of its earlier version, returns their number. */
-export const countLoadedLines = async (
-  { signal }: Work,
-  file: SourceFile,
-  { fingerprint, bytes }: LoadedFile,
-): Promise<number | undefined> => {
-  const hash = createHash('sha256');
-  let [length, lines] = [0, 0];
-
-  // Without the earlier size, each end of a line is tried.
-  const endsAfter = (piece: Buffer): boolean => {
-    hash.update(piece);
-    length += piece.length;
-    return (bytes ?? length) === length && fingerprint.startsWith(hash.copy().digest('hex'));
-  };
-
-  for await (const chunk of chunksOf(file)) {
-    signal.throwIfAborted();
-
-    let from = 0;
-    for (let at = chunk.indexOf(lineFeed); at >= 0; at = chunk.indexOf(lineFeed, from)) {
-      lines++;
-      const textEnd = chunk[at - 1] === carriageReturn ? at - 1 : at;
-      if (endsAfter(chunk.subarray(from, textEnd)) || endsAfter(chunk.subarray(textEnd, at + 1)))
-        return lines;
-      from = at + 1;
-    }
-
-    hash.update(chunk.subarray(from));
-    length += chunk.length - from;
-    if (length > (bytes ?? length)) return undefined;
-  }
-  return undefined;
 };

@@ -14,13 +14,13 @@
 import { setProperties } from '../../lake/lake.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import { sizeOf } from '../../platform/io/source.ts';
-import { countLoadedLines } from '../changed-files/earlier-version.ts';
 import { type LoadedFile, sheetIn } from '../journal.ts';
 import type { Recipe } from '../recipe/recipe.ts';
 import { isListedBy, recordedName } from '../sources/files.ts';
 import type { Work } from '../work.ts';
 import { isCorrected } from './corrections.ts';
 import type { SourceFile } from './input.ts';
+import { countLoadedLines } from './loaded-lines.ts';
 import { filesNotReappliedNotice, precedenceStoredNotice, removedLineStaysNotice } from './notices.ts';
 import { compareReading } from './read-as.ts';
 import { type Repeated, splitRepeated } from './repeated.ts';
