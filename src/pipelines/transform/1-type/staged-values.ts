@@ -1,6 +1,6 @@
 // Values reach DuckDB through a file, because DuckDB's appender costs more per value than the whole type
-// conversion. The file has a line for each row and no quoting. An empty cell is null; a text that is empty or
-// has a control character is written as ESC and its bytes in hexadecimal.
+// conversion. The file has a line for each row and no quoting. An empty cell is null. A control character is
+// written as ESC and its letter in caret notation, such as J for a line feed, and an empty text as ESC and a dot.
 
 import { appendFileSync } from 'node:fs';
 import { quoteText } from '../../../platform/duckdb/session.ts';
@@ -12,14 +12,28 @@ const leadingCells = 3;
 const flushBytes = 256 * 1024;
 
 // biome-ignore lint/suspicious/noControlCharactersInRegex: these are the characters that the file cannot hold
-const needsEscape = /[\0-\x1f]|^$/;
+const needsEscape = /[\0-\x1f]|^$/g;
+const esc = '\x1b';
+
+const escapeOf = (text: string): string =>
+  esc + (text === '' ? '.' : String.fromCharCode(0x40 + text.charCodeAt(0)));
+
+/** Returns SQL that restores the `escaped` texts in a cell. ESC is last, so that a restored one starts no escape. */
+const unescapedSql = (cell: string, escaped: ReadonlySet<string>): string =>
+  [...escaped]
+    .sort((one, other) => Number(one === esc) - Number(other === esc))
+    .reduce((sql, text) => {
+      const restored = text === '' ? "''" : `chr(${text.charCodeAt(0)})`;
+      return `replace(${sql}, ${quoteText(escapeOf(text))}, ${restored})`;
+    }, cell);
 
 export type KeyRange = { readonly first: number; readonly last: number };
 
 /** Rows of canonical texts, in a file that is created with its first row. Later rows may have more values. */
 export class StagedValues {
   readonly path: string;
-  readonly #escaped = new Set<number>();
+  /** The texts that were escaped, by column. */
+  readonly #escaped = new Map<number, Set<string>>();
   readonly #output = new ByteBuffer(2 * flushBytes);
   #rowStart = 0;
   #rows = 0;
@@ -67,11 +81,8 @@ export class StagedValues {
   }
 
   putText(value: string | null, column: number): void {
-    if (value !== null && !this.#putAscii(value)) {
-      const isEscaped = needsEscape.test(value);
-      if (isEscaped) this.#escaped.add(column);
-      this.#output.putText(isEscaped ? `\x1b${Buffer.from(value).toString('hex')}` : value);
-    }
+    if (value !== null && !this.#putAscii(value))
+      this.#output.putText(value.replace(needsEscape, (text) => this.#escape(text, column)));
 
     this.#output.reserve(1);
     this.#output.putByte(separator);
@@ -102,9 +113,7 @@ export class StagedValues {
   close(types: readonly string[]): { rows: number; relation: string } | undefined {
     if (this.#rows === 0) return undefined;
     this.#flush();
-    const decoded = [...this.#escaped].map(
-      (at) => `CASE WHEN prefix(v${at}, chr(27)) THEN decode(unhex(v${at}[2:])) ELSE v${at} END AS v${at}`,
-    );
+    const decoded = [...this.#escaped].map(([at, texts]) => `${unescapedSql(`v${at}`, texts)} AS v${at}`);
     const columns = [
       "response: 'INTEGER', position: 'INTEGER', outcome: 'VARCHAR'",
       ...types.map((type, at) => `v${at}: '${type}'`),
@@ -113,6 +122,13 @@ export class StagedValues {
       auto_detect = false, header = false, delim = '\x1f', quote = '', escape = '', new_line = '\\n', null_padding = true,
       hive_partitioning = false, max_line_size = ${this.#maxLineBytes}, buffer_size = ${2 * this.#maxLineBytes}, columns = {${columns.join(', ')}}))`;
     return { rows: this.#rows, relation };
+  }
+
+  #escape(text: string, column: number): string {
+    const escaped = this.#escaped.get(column);
+    if (escaped) escaped.add(text);
+    else this.#escaped.set(column, new Set([text]));
+    return escapeOf(text);
   }
 
   /** Returns -1 for a key that is null, negative, or too large to be an exact number. */
