@@ -1,6 +1,7 @@
 import { open } from 'node:fs/promises';
 import { constants, zstdDecompressSync } from 'node:zlib';
 import { type AsyncBuffer, parquetMetadataAsync, parquetReadObjects } from 'hyparquet';
+import { freeBytes } from '../../platform/io/free-bytes.ts';
 import { rowWriterName } from './row-writer.ts';
 
 /**
@@ -19,6 +20,7 @@ export const readWrittenRows = async (
 ): Promise<Record<string, unknown>[] | undefined> => {
   await using handle = await open(path);
   const { size } = await handle.stat();
+  const slices: Uint8Array[] = [];
   const file: AsyncBuffer = {
     byteLength: size,
     slice: async (start, end = size) => {
@@ -26,11 +28,22 @@ export const readWrittenRows = async (
       const { bytesRead } = await handle.read(bytes, 0, bytes.length, start);
       if (bytesRead < bytes.length)
         throw new Error(`${path}: expected ${bytes.length} bytes at ${start}, found ${bytesRead}`);
+      slices.push(bytes);
       return bytes.buffer;
     },
   };
 
   const metadata = await parquetMetadataAsync(file, { initialFetchSize: 16 * 1024 });
   if (metadata.created_by !== rowWriterName) return undefined;
-  return await parquetReadObjects({ file, metadata, columns, utf8: false, compressors: { ZSTD: unzstd } });
+
+  const rows = await parquetReadObjects({
+    file,
+    metadata,
+    columns,
+    utf8: false,
+    compressors: { ZSTD: unzstd },
+  });
+  // Every page is compressed, so no value is a view of these.
+  slices.forEach(freeBytes);
+  return rows;
 };

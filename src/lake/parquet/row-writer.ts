@@ -1,11 +1,13 @@
 import { constants, zstdCompressSync } from 'node:zlib';
 import { ByteWriter, ParquetWriter, type SchemaElement } from 'hyparquet-writer';
+import { freeBytes } from '../../platform/io/free-bytes.ts';
 import type { Store } from '../../platform/store/store.ts';
+import { sumOf } from '../../shared/sum.ts';
 import { writeLocation } from '../iceberg/io.ts';
 import type { DataFile } from '../iceberg/manifests/data-file.ts';
 import { currentSchema, defaultSpec } from '../iceberg/metadata.ts';
 import { applyTransform } from '../iceberg/partitions/transforms.ts';
-import type { Field } from '../iceberg/schema/schema.ts';
+import type { Field, Schema } from '../iceberg/schema/schema.ts';
 import type { Table } from '../iceberg/table.ts';
 import type { Value } from '../iceberg/values.ts';
 import { footerStats } from './statistics.ts';
@@ -44,11 +46,49 @@ const elementOf = ({ id, name, type, required }: Field): SchemaElement => {
   return { name, field_id: id, repetition_type: required ? 'REQUIRED' : 'OPTIONAL', ...kind };
 };
 
+/** With room for the worst case, zstd reads its input in place instead of copying it through a window. */
 const zstd = (bytes: Uint8Array): Uint8Array =>
   zstdCompressSync(bytes, {
-    chunkSize: Math.max(1024, bytes.length >> 2),
+    chunkSize: bytes.length + (bytes.length >> 7) + 1024,
     params: { [constants.ZSTD_c_compressionLevel]: 1 },
   });
+
+/** Returns the bytes of a Parquet file with one row group. */
+const encodeRows = (schema: Schema, rows: readonly (readonly RowValue[])[]): Buffer => {
+  const { fields } = schema;
+  const columnData = fields.map(({ name, required }, at) => {
+    const data = rows.map((row) => row[at] ?? null);
+    const missing = required ? data.indexOf(null) : -1;
+    if (missing >= 0) throw new Error(`row ${missing} lacks the required column ${name}`);
+    return { name, data, encoding: 'PLAIN' as const };
+  });
+
+  // The writer copies each compressed page into the file before it encodes the next one.
+  let lastPage: Uint8Array[] = [];
+  const compressPage = (page: Uint8Array): Uint8Array => {
+    lastPage.forEach(freeBytes);
+    const compressed = zstd(page);
+    lastPage = [page, compressed];
+    return compressed;
+  };
+
+  const binaryBytes = sumOf(rows.flat(), (value) => (value instanceof Uint8Array ? value.length : 0));
+  const writer = new ByteWriter(1024 * 1024 + (binaryBytes >> 1));
+  const parquet = new ParquetWriter({
+    writer,
+    schema: [{ name: 'schema', num_children: fields.length }, ...fields.map(elementOf)],
+    codec: 'ZSTD',
+    compressors: { ZSTD: compressPage },
+    kvMetadata: [{ key: 'iceberg.schema', value: JSON.stringify(schema) }],
+    createdBy: rowWriterName,
+  });
+  parquet.write({ columnData, rowGroupSize: rows.length });
+  parquet.finish();
+
+  const content = Buffer.from(writer.getBuffer());
+  [...lastPage, writer.getBytes()].forEach(freeBytes);
+  return content;
+};
 
 /**
  * Writes one partition's rows as a single data file. Each row has a value for every column, in table order.
@@ -65,24 +105,7 @@ export const writeRows = async (
   const schema = currentSchema(metadata);
   const { fields } = schema;
   if (rows.length === 0) throw new Error('no rows to write');
-  const columnData = fields.map(({ name, required }, at) => {
-    const data = rows.map((row) => row[at] ?? null);
-    const missing = required ? data.indexOf(null) : -1;
-    if (missing >= 0) throw new Error(`row ${missing} lacks the required column ${name}`);
-    return { name, data, encoding: 'PLAIN' as const };
-  });
-  const writer = new ByteWriter(1024 * 1024);
-  const parquet = new ParquetWriter({
-    writer,
-    schema: [{ name: 'schema', num_children: fields.length }, ...fields.map(elementOf)],
-    codec: 'ZSTD',
-    compressors: { ZSTD: zstd },
-    kvMetadata: [{ key: 'iceberg.schema', value: JSON.stringify(schema) }],
-    createdBy: rowWriterName,
-  });
-  parquet.write({ columnData, rowGroupSize: rows.length });
-  parquet.finish();
-  const content = Buffer.from(writer.buffer, 0, writer.index);
+  const content = encodeRows(schema, rows);
   const partition = defaultSpec(metadata).fields.map(({ transform, 'source-id': id }) => {
     const at = fields.findIndex((field) => field.id === id);
     return applyTransform(transform, fields[at]?.type ?? 'string', rows[0]?.[at] ?? null);

@@ -1,5 +1,7 @@
 import type { Pool } from 'pg';
 import { commit, type Lake } from '../../lake/lake.ts';
+import { widenHeapRoom } from '../../platform/heap-room.ts';
+import { freeBytes } from '../../platform/io/free-bytes.ts';
 import { keptOutWindows } from '../../platform/ledger/kept-out.ts';
 import type { Fence } from '../../platform/ledger/leases.ts';
 import type { Window } from '../../platform/ledger/ledger.ts';
@@ -11,6 +13,7 @@ import { type NoticeText, noticeTexts } from '../../shared/notice.ts';
 import type { CustomSource, HttpSource, Pipeline, SourcePage } from '../definition/declaration.ts';
 import { type FetchedAs, fetchedAs } from '../definition/fetched-as.ts';
 import { requestBody } from '../definition/http-requests.ts';
+import { privateReaders } from '../definition/private-readers.ts';
 import {
   type CadenceName,
   cadencesOf,
@@ -214,6 +217,7 @@ const readWindow = async (
       ? await knownPageSizes(deps.pool, pipeline.name, fetched.requestHash)
       : undefined;
   let progress = reading.progress;
+  let heapRoom: Disposable | undefined;
   try {
     while (progress.request < requests.length) {
       const range = requests[progress.request];
@@ -246,7 +250,10 @@ const readWindow = async (
       deps.onPage?.(step.capture);
       progress = step.progress;
       await deps.failpoint?.('after-page');
-      if (batch.isFull()) await batch.flush(progress, false);
+      if (!batch.isFull()) continue;
+
+      if (!heapRoom) heapRoom = scope.use(widenHeapRoom());
+      await batch.flush(progress, false);
     }
     repeats.requireStable();
   } catch (error) {
@@ -299,6 +306,10 @@ const openBatch = (deps: CaptureDeps, { pipeline, fence, runId }: CaptureRequest
       await deps.failpoint?.('at-bronze-commit');
     });
     flushes++;
+
+    const { source } = pipeline;
+    if (source.kind === 'custom' && privateReaders.has(source.read))
+      for (const { capture } of fetched) freeBytes(capture.body);
   };
   let committing: Promise<void> = Promise.resolve();
   let captures: PositionedCapture[] = [];

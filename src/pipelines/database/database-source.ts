@@ -5,6 +5,7 @@ import { ExpectedError } from '../../platform/errors.ts';
 import type { Effects } from '../../shared/edit-effect.ts';
 import { noticeText } from '../../shared/notice.ts';
 import type { CustomSource, SourcePage } from '../definition/declaration.ts';
+import { privateReaders } from '../definition/private-readers.ts';
 import { beginSnapshot, snapshotIn } from './first-read.ts';
 import { databaseSettings } from './request-settings.ts';
 import { columnChanges, silverType, tableLayout } from './source-columns.ts';
@@ -186,6 +187,10 @@ export const tableSource = (stated: DatabaseSourceOptions): CustomSource => {
     return snapshot(read);
   };
 
+  const readChanges: CustomSource['read'] = (request) =>
+    request.next === null ? readFirstPage(request) : readTable(request);
+  privateReaders.add(readTable).add(readChanges);
+
   const whole: CustomSource = {
     kind: 'custom',
     name: `database rows ${name}`,
@@ -199,7 +204,7 @@ export const tableSource = (stated: DatabaseSourceOptions): CustomSource => {
     ...whole,
     name: `${whole.name} by ${cursor} less ${overlap}`,
     changesOnly: true,
-    read: (request) => (request.next === null ? readFirstPage(request) : readTable(request)),
+    read: readChanges,
   };
 };
 

@@ -1,5 +1,6 @@
 import { findTable, type Lake, planFiles, scanLocations } from '../../lake/lake.ts';
 import type { RowObject } from '../../platform/duckdb/session.ts';
+import { freeBytes } from '../../platform/io/free-bytes.ts';
 import type { Pipeline } from '../definition/declaration.ts';
 import { bronzeTable, readBodies, showCapture } from '../extract/bronze.ts';
 import type { IndexedCapture } from '../extract/capture-sets.ts';
@@ -19,7 +20,8 @@ const groupBytes = 24 * 1024 * 1024;
 
 /**
  * Yields captures with their bodies from bronze, one group at a time. A repeated body is yielded for every
- * capture that has it, because each observation matters for the merge.
+ * capture that has it, because each observation matters for the merge. A body is valid only until the next
+ * one is requested.
  */
 export async function* bodiesOf(
   deps: BodyDeps,
@@ -33,10 +35,10 @@ export async function* bodiesOf(
 
   const isStream = source.kind === 'stream';
   const live = isStream ? new Set<string>() : await liveFiles(deps.lake, name);
-  for (const group of groupsOf(captures, live)) {
+  for (const { places, captures: group } of byPlaces(captures, live).flatMap(splitToFit)) {
     const found = isStream
       ? await eventsOfCommits(deps, source.name, group)
-      : await storedBodies(deps, live, group);
+      : await storedBodies(deps, places, group);
     for (const capture of group) {
       const bytes = found.get(capture.bodyOf);
       if (!bytes) {
@@ -47,6 +49,7 @@ export async function* bodiesOf(
       }
       yield { ...capture, body: bytes };
     }
+    if (!isStream) found.forEach(freeBytes);
   }
 }
 
@@ -55,14 +58,14 @@ const liveFiles = async (lake: Lake, pipeline: string): Promise<Set<string>> => 
   return new Set(table ? scanLocations(await planFiles(lake, table)) : []);
 };
 
+/** Captures, and the bronze files that may hold their bodies. */
+type Group = { readonly places: Iterable<string>; readonly captures: IndexedCapture[] };
+
 /**
  * Groups captures by the bronze files to search for their bodies: the file that they were written to if it is
  * still in the table, otherwise (after compaction) all of the table's files.
  */
-const byPlaces = (
-  captures: readonly IndexedCapture[],
-  live: ReadonlySet<string>,
-): { places: Iterable<string>; captures: IndexedCapture[] }[] =>
+const byPlaces = (captures: readonly IndexedCapture[], live: ReadonlySet<string>): Group[] =>
   [...Map.groupBy(captures, ({ file }) => (live.has(file) ? file : undefined))].map(([file, members]) => ({
     places: file === undefined ? live : [file],
     captures: members,
@@ -70,15 +73,13 @@ const byPlaces = (
 
 const storedBodies = async (
   deps: ReadDeps,
-  live: ReadonlySet<string>,
-  group: readonly IndexedCapture[],
+  places: Group['places'],
+  captures: readonly IndexedCapture[],
 ): Promise<Map<string, Uint8Array>> => {
+  const ids = [...new Set(captures.map(({ bodyOf }) => bodyOf))];
   const found = new Map<string, Uint8Array>();
-  for (const { places, captures } of byPlaces(group, live)) {
-    const ids = [...new Set(captures.map(({ bodyOf }) => bodyOf))];
-    for (const place of places)
-      for (const [id, bytes] of await readBodies(deps, place, ids)) found.set(id, bytes);
-  }
+  for (const place of places)
+    for (const [id, bytes] of await readBodies(deps, place, ids)) found.set(id, bytes);
   return found;
 };
 
@@ -97,24 +98,17 @@ export const responseOf = async (
   return undefined;
 };
 
-/** Splits captures into groups that fit in memory, keeping those of one file together if possible. */
-const groupsOf = (captures: readonly IndexedCapture[], live: ReadonlySet<string>): IndexedCapture[][] => {
-  const groups: IndexedCapture[][] = [];
-  let group: IndexedCapture[] = [];
-  let bytes = 0;
-  for (const { captures: ofFile } of byPlaces(captures, live)) {
-    const fileBytes = ofFile.reduce((sum, capture) => sum + capture.bytes, 0);
-
-    for (const [at, capture] of ofFile.entries()) {
-      if (bytes + (at === 0 ? fileBytes : capture.bytes) > groupBytes && group.length > 0) {
-        groups.push(group);
-        group = [];
-        bytes = 0;
-      }
-      group.push(capture);
-      bytes += capture.bytes;
+/** Splits a group into parts whose bodies fit in memory. */
+const splitToFit = ({ places, captures }: Group): Group[] => {
+  const parts: Group[] = [];
+  let bytes = Number.POSITIVE_INFINITY;
+  for (const capture of captures) {
+    bytes += capture.bytes;
+    if (bytes > groupBytes) {
+      parts.push({ places, captures: [] });
+      bytes = capture.bytes;
     }
+    parts.at(-1)?.captures.push(capture);
   }
-  if (group.length > 0) groups.push(group);
-  return groups;
+  return parts;
 };

@@ -1,7 +1,9 @@
 import { INTEGER, TIMESTAMPTZ, timestampTZValue, VARCHAR } from '@duckdb/node-api';
 import { duckType } from '../../../lake/lake.ts';
 import { type DuckSession, quoteName, quoteText } from '../../../platform/duckdb/session.ts';
+import { widenHeapRoom } from '../../../platform/heap-room.ts';
 import type { Notice } from '../../../shared/notice.ts';
+import { sumOf } from '../../../shared/sum.ts';
 import type { Pipeline } from '../../definition/declaration.ts';
 import { ContractError } from '../../errors.ts';
 import type { IndexedCapture } from '../../extract/capture-sets.ts';
@@ -63,6 +65,9 @@ export const typeRecords = async (
   const { session, assistance, run } = deps;
   const reported = await typedFields(deps.pool, declared, { known, table });
   const pipeline = withTypedFields(declared, reported);
+
+  const isLarge = sumOf(captures, ({ bytes }) => bytes) > 8 * megabyte;
+  using _heapRoom = isLarge ? widenHeapRoom() : undefined;
 
   const copies = equalCaptures(pipeline, captures);
   const planned = batchesOf(
