@@ -148,7 +148,7 @@ const firstChangesPage = async (
 
   // The watermark is taken before the rows, so that the next read has those which change behind this one.
   const [[latest] = []] = await table.query(
-    `SELECT ${cursor.positionSql} FROM ${table.fromSql} WHERE ${sinceSql(cursor, start)} AND ${isPast} ORDER BY ${cursor.orderSql} DESC LIMIT 1`,
+    table.greatestSql(cursor, `${sinceSql(cursor, start)} AND ${isPast}`),
   );
   const isEveryRow =
     start !== null &&

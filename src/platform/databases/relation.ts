@@ -93,6 +93,8 @@ export type Relation = Description & {
   readonly page: (request: PageRequest) => Promise<{ json: Buffer; rows: number; next: string[] | null }>;
   /** Streams all rows with one statement. */
   readonly copy: (columns: readonly SourceColumn[]) => CsvCopy;
+  /** A query for the position of a column's greatest value, among the rows that satisfy `where`. */
+  readonly greatestSql: (column: SourceColumn, where: string) => string;
   /** SQL for a position minus an amount, such as `10 minutes` or `1000`. */
   readonly minusSql: (column: SourceColumn, position: string, amount: string) => string;
 };

@@ -126,6 +126,8 @@ export const mysqlRelation = async (session: MysqlSession, request: RelationRequ
     serverZone,
     query,
     page,
+    greatestSql: ({ positionSql, orderSql }, where) =>
+      `SELECT ${positionSql} FROM ${fromSql} WHERE ${where} ORDER BY ${orderSql} DESC LIMIT 1`,
     minusSql,
     copy: (columns) => copyRows(session, fromSql, columns),
   };

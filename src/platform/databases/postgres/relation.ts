@@ -57,8 +57,12 @@ export const postgresRelation = async (db: pg.Client, request: RelationRequest):
     };
   };
 
+  // Without the subquery, PostgreSQL would convert every row's value to text before it sorts them.
+  const greatestSql: Relation['greatestSql'] = ({ positionSql, orderSql }, where) =>
+    `SELECT ${positionSql} FROM (SELECT ${orderSql} FROM ${fromSql} WHERE ${where} ORDER BY 1 DESC LIMIT 1) AS t`;
+
   const minusSql: Relation['minusSql'] = (column, position, amount) =>
     `${column.literal(position)} - ${pg.escapeLiteral(amount)}::${isNumeric(column) ? 'numeric' : 'interval'}`;
 
-  return { ...described, serverZone: String(serverZone), query, page, copy, minusSql };
+  return { ...described, serverZone: String(serverZone), query, page, copy, greatestSql, minusSql };
 };
