@@ -128,10 +128,7 @@ export const writeDataFiles = async (
   const staged = await stageRows(connection, `SELECT ${['*', ...keys].join(', ')} FROM (${select})`, fields);
   if (staged.rows === 0) return [];
 
-  const order = [
-    ...columns.map((_, at) => ({ sql: quoteName(keyName(at)), direction: 'asc' })),
-    ...sortSql(table),
-  ];
+  const order = [...(await partitionOrder(connection, staged, columns)), ...sortSql(table)];
   const maxFileBytes = options.targetFileBytes ?? targetFileBytes(table);
   const isOneSmallFile = columns.length === 0 && staged.bytes <= Math.min(smallBytes(session), maxFileBytes);
   // Sort a sixth of the memory limit at a time: a sort needs about three times its input, and DuckDB also
@@ -160,6 +157,22 @@ const concurrentWrites = (session: DuckSession, partitions: readonly Partition[]
   partitions.every(({ bytes }) => bytes <= smallBytes(session)) ? 3 : 1;
 
 const keyName = (at: number): string => `__lastro_partition_${at}`;
+
+/** Returns the sort keys that bring each partition's rows together. Rows that share one partition need none. */
+const partitionOrder = async (
+  connection: DuckDBConnection,
+  staged: StagedRows,
+  columns: readonly PartitionColumn[],
+): Promise<SortKey[]> => {
+  if (columns.length === 0) return [];
+
+  const keys = columns.map((_, at) => quoteName(keyName(at)));
+  const found = await allRows(
+    connection,
+    `SELECT 1 FROM ${staged.table} GROUP BY ${keys.join(', ')} LIMIT 2`,
+  );
+  return found.length > 1 ? keys.map((sql) => ({ sql, direction: 'asc' })) : [];
+};
 
 const partitionSql = (table: Table, column: PartitionColumn): string => {
   if (column.transform === 'void') return 'CAST(NULL AS INTEGER)';

@@ -66,6 +66,8 @@ export const stageChanges = async (
     table,
     `(SELECT ${quoteText(runId)} AS execucao_id, TIMESTAMPTZ ${quoteText(at.toISOString())} AS observado_em, operacao,
         to_json(struct_pack(${keyJson}))::VARCHAR AS chave, antes, depois, colunas FROM mudancas)`,
+    // A first list has a change for each row. Level 1 is faster than the default, and its files are no larger.
+    { zstdLevel: 1 },
   );
   return { pipeline, runId, files };
 };
