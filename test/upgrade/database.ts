@@ -19,3 +19,13 @@ export const queryOnce = async (
   const { rows } = await client.query(sql, values).finally(() => client.end());
   return rows;
 };
+
+/** Reads a home's database, for stored values that no command or route shows. */
+export const queryHome = async (
+  site: Site,
+  sql: string,
+  values: unknown[] = [],
+): Promise<pg.QueryResultRow[]> => {
+  await using database = await holdDatabase(site);
+  return await queryOnce(database.url, sql, values);
+};

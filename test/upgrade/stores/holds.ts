@@ -10,7 +10,7 @@ const [sued, other] = [cnpjNumber(201), cnpjNumber(202)];
 const reasonsOf = async ({ json }: Lastro): Promise<string[]> =>
   (await json('hold')).holds.map(({ reason }) => reason).sort();
 
-/** A legal hold on an area and, since 0.6.0, one on a company. */
+/** A legal hold on an area and, since 0.6.0, one on a company. Holds on companies then get client ids. */
 export const holds: Store<string[]> = {
   since: '0.1.0',
 
@@ -36,8 +36,15 @@ export const holds: Store<string[]> = {
     }
   },
 
-  write: async (current, reasons) => {
-    await current.text(...words(`hold ${other} --reason Processo-3`));
+  write: async (current, reasons, version) => {
+    const holdsCompany = isSince(version, '0.6.0');
+    if (holdsCompany) {
+      await current.text(...words(`hold ${sued} --client cli_201`));
+    }
+    await current.text(...words(`hold ${other} --client cli_202 --reason Processo-3`));
     assert.deepEqual(await reasonsOf(current), [...reasons, 'Processo-3']);
+
+    const held = (await current.json('hold')).holds.flatMap(({ clientIds = [] }) => clientIds);
+    assert.deepEqual(held.sort(), holdsCompany ? ['cli_201', 'cli_202'] : ['cli_202']);
   },
 };

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
+import { queryHome } from '../database.ts';
 import { type Lastro, put, type Site, words } from '../driver.ts';
 import type { Store } from './store.ts';
 
@@ -51,7 +52,25 @@ const decide = async ({ call }: Lastro, applicationId: string) => {
   return { decisionId, result: { version, score, decision } };
 };
 
-/** A credit model's champion, and one of its decisions. */
+/** Trains a model on applications without dates and unpins it, which stores a hash of each application's key. */
+const unpinUndatedModel = async ({ site, text }: Lastro): Promise<void> => {
+  const loans = Array.from(
+    { length: 400 },
+    (_, n) => `${n},${n % 10},${Number(n % 10 > 6 || n % 13 === 0)}\n`,
+  );
+  put(site, 'inputs/treino.csv', `id,atrasos,mau\n${loans.join('')}`);
+  await text(...words('load inputs/treino.csv --table kept.treino'));
+
+  await text(...words('model new treino --from kept.treino --target mau --folder inputs/models'));
+  await text(...words('model train treino'));
+  await text(...words('model unpin treino --reason LGPD-5'));
+
+  const keysSql =
+    "SELECT model, cardinality(string_to_array(key_hashes, ',')) AS keys FROM model_training_keys";
+  assert.deepEqual(await queryHome(site, keysSql), [{ model: 'treino', keys: loans.length }]);
+};
+
+/** A credit model's champion, one of its decisions, its retirement, and the training keys of an unpinned version. */
 export const models: Store<Awaited<ReturnType<typeof decide>>> = {
   since: '0.2.0',
   isServed: true,
@@ -79,5 +98,7 @@ export const models: Store<Awaited<ReturnType<typeof decide>>> = {
     await current.text(...words('model retire kept --reason encerrado'));
     await current.text(...words('model promote kept 1 --reason retomado'));
     assert.deepEqual((await decide(current, 'p-3')).result, result);
+
+    await unpinUndatedModel(current);
   },
 };

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { Order } from '../../../src/library/client.ts';
-import { holdDatabase, queryOnce } from '../database.ts';
+import { queryHome } from '../database.ts';
 import { type Lastro, put, until } from '../driver.ts';
 import { isSince, type Version } from '../releases.ts';
 import type { Store } from './store.ts';
@@ -31,13 +31,12 @@ export const savePdf = async ({ site, http }: Lastro, orderKey: string, path: st
 
 /** Reads the database, because the API of the first releases does not return a certificate's input. */
 const saveCertificates = async ({ site }: Lastro, orderKey: string): Promise<void> => {
-  await using database = await holdDatabase(site);
   const sql =
     'SELECT certificado AS certificate, entrada::json AS input FROM partes WHERE envelope_id = $1 ORDER BY parte';
 
   put(site, 'signed/partners-order.json', {
     orderKey,
-    parties: await queryOnce(database.url, sql, [orderKey]),
+    parties: await queryHome(site, sql, [orderKey]),
   });
 };
 

@@ -1,5 +1,6 @@
 import { isSince, type Version } from '../releases.ts';
 import { access } from './access.ts';
+import { approvals } from './approvals.ts';
 import { archive } from './archive.ts';
 import { audit } from './audit.ts';
 import { consolidations } from './consolidations.ts';
@@ -14,6 +15,8 @@ import { models } from './models.ts';
 import { orders } from './orders.ts';
 import { pipelines } from './pipelines.ts';
 import { publications } from './publications.ts';
+import { reconciliations } from './reconciliations.ts';
+import { reportSchedules } from './report-schedules.ts';
 import { reports } from './reports.ts';
 import { signedContracts } from './signed-contracts.ts';
 import type { Store } from './store.ts';
@@ -31,13 +34,16 @@ const stores: Record<string, Store<unknown>> = {
   archive,
   erasures,
   holds,
+  reconciliations,
   access,
   orders,
   mandates,
+  approvals,
   signedContracts,
   models,
   dashboards,
   reports,
+  reportSchedules,
   audit,
 };
 
