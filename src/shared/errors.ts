@@ -15,3 +15,10 @@ export const messageOf = (error: unknown): string => {
   const first = firstError(error);
   return first instanceof Error ? first.message : String(first);
 };
+
+/** Turns the error of a path that does not exist into undefined, and rethrows any other. */
+export const ignoreMissing = (error: unknown): undefined => {
+  if (!['ENOENT', 'ENOTDIR'].includes(codeOf(error))) {
+    throw error;
+  }
+};

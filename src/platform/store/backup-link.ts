@@ -9,7 +9,7 @@ import { existsSync } from 'node:fs';
 import { appendFile, mkdir, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { codeOf } from '../../shared/errors.ts';
+import { codeOf, ignoreMissing } from '../../shared/errors.ts';
 import { temporaryPrefix } from './keys.ts';
 import type { OpenedStore, Store } from './store.ts';
 
@@ -22,12 +22,6 @@ const linkPath = (root: string, ...names: string[]): string =>
   join(root, `${temporaryPrefix}backup`, ...names);
 
 export const requestsFolder = (root: string): string => linkPath(root, 'requests');
-
-const ignoreMissing = (error: unknown): undefined => {
-  if (codeOf(error) !== 'ENOENT') {
-    throw error;
-  }
-};
 
 /** Makes the store's writers log their deletions from now on. It fails if the store's folder is missing. */
 export const createLink = async (root: string): Promise<void> => {

@@ -20,7 +20,7 @@ import { lstat, mkdir, readdir, realpath, rm, unlink, utimes, writeFile } from '
 import { dirname, join, sep } from 'node:path';
 import { Readable } from 'node:stream';
 import { promisify } from 'node:util';
-import { codeOf } from '../../shared/errors.ts';
+import { codeOf, ignoreMissing } from '../../shared/errors.ts';
 import { yieldAtTimes } from '../concurrency.ts';
 import { syncFolder } from '../sync-folder.ts';
 import { checkKey, temporaryPrefix } from './keys.ts';
@@ -264,12 +264,6 @@ const removeAbandoned = async (folder: string): Promise<void> => {
     const found = await lstat(path).catch(ignoreMissing);
     if (found && Date.now() - found.mtimeMs > abandonedAfterMs) await rm(path, { force: true });
   }
-};
-
-const ignoreMissing = (error: unknown): undefined => {
-  const code = codeOf(error);
-  if (code === 'ENOENT' || code === 'ENOTDIR') return undefined;
-  throw error;
 };
 
 const explain = (at: Root, key: string, error: unknown): unknown => {

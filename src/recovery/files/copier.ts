@@ -3,7 +3,7 @@ import { open } from 'node:fs/promises';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { mapSettled } from '../../platform/concurrency.ts';
 import { createLink, isTableFile, readRemovals } from '../../platform/store/backup-link.ts';
-import { codeOf } from '../../shared/errors.ts';
+import { ignoreMissing } from '../../shared/errors.ts';
 import {
   type CopiedFile,
   type FileBackup,
@@ -26,12 +26,6 @@ export type Copied = { readonly files: number; readonly bytes: number };
 
 /** A copy takes time, so the store is scanned again until it is found unchanged, or this often. */
 const maxRounds = 4;
-
-const ignoreMissing = (error: unknown): undefined => {
-  if (codeOf(error) !== 'ENOENT') {
-    throw error;
-  }
-};
 
 /** A table's file can only grow, while another engine writes it. Any other change is damage, which must not be copied. */
 const isCopyOf = (file: StoreFile, copy: CopiedFile | undefined): boolean => {

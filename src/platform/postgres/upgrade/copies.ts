@@ -1,7 +1,7 @@
 /** The copies that upgrades make of the embedded database. They hold personal data, so they expire as backups do. */
 import { readdir, rename, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
-import { codeOf, messageOf } from '../../../shared/errors.ts';
+import { ignoreMissing, messageOf } from '../../../shared/errors.ts';
 import type { Config } from '../../config.ts';
 
 type Settings = Pick<Config, 'LASTRO_HOME' | 'BACKUP_KEEP_DAYS'>;
@@ -14,13 +14,6 @@ const dayMs = 86_400_000;
 const expiredSuffix = '.expired';
 
 export const copiesFolder = (home: string): string => join(home, 'before-upgrade');
-
-/** The folder may not exist, and another process may be deleting the same copy. */
-const ignoreMissing = (error: unknown): undefined => {
-  if (codeOf(error) !== 'ENOENT') {
-    throw error;
-  }
-};
 
 /** Lists the copies, finished or not. Each expires when it leaves the recovery window. */
 export const listCopies = async ({ LASTRO_HOME, BACKUP_KEEP_DAYS }: Settings): Promise<UpgradeCopy[]> => {
