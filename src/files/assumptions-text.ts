@@ -1,10 +1,20 @@
 import { titleKey } from '../platform/columns/names.ts';
 import { ExpectedError } from '../platform/errors.ts';
+import { type NoticeText, noticeTexts } from '../shared/notice.ts';
 import { nounFor } from '../shared/wording/counted.ts';
 import type { Assumptions } from './reading/table.ts';
 import type { Column, ColumnOptions } from './tables/columns.ts';
+import { groupTotalsText } from './tables/group-totals.ts';
 import type { SkipReason } from './tables/layout.ts';
 import { isHalf, type TotalCheck } from './tables/totals.ts';
+
+/** `Assumptions` as they are printed or returned in JSON. */
+export type WordedAssumptions = Omit<Assumptions, 'notes'> & { readonly notes?: readonly NoticeText[] };
+
+export const worded = ({ notes, ...others }: Assumptions): WordedAssumptions => ({
+  ...others,
+  ...(notes && { notes: noticeTexts(notes) }),
+});
 
 const separators: Readonly<Record<string, string>> = {
   '\t': 'separator tab',
@@ -30,7 +40,7 @@ export const formatText = ({
   sheet,
   sheets = [],
   headerLine,
-}: Assumptions): string => {
+}: Omit<Assumptions, 'notes'>): string => {
   const header = headerLine === null ? 'no header' : `header on line ${headerLine}`;
   if (separator !== undefined)
     return `${encoding}, ${separators[separator] ?? `separator "${separator}"`}, ${header}`;
@@ -80,38 +90,50 @@ const totalTexts = (checks: readonly TotalCheck[]): string[] => {
  * Returns one message line for each totals row of a file that was compared with the data rows, and for each
  * note from the file's parser.
  */
-export const checkedTexts = ({ totals = [], notes = [] }: Assumptions): string[] => [
+export const checkedTexts = ({
+  totals = [],
+  notes = [],
+  disagreement,
+  groupTotals,
+}: WordedAssumptions): string[] => [
   ...totalTexts(tellingChecks(totals)),
   ...notes,
+  ...(disagreement ? [disagreement] : []),
+  ...(groupTotals
+    ? [`${groupTotalsText(groupTotals)}; pass --skip-totals, or sums count those rows twice`]
+    : []),
 ];
 
 /**
  * Returns one message line for each kind of row that was skipped in reading a file, with the count and line
  * numbers.
  */
-export const skippedTexts = ({ skipped }: Assumptions): string[] =>
+export const skippedTexts = ({ skipped }: Pick<Assumptions, 'skipped'>): string[] =>
   skipped.map(({ reason, count, lines }) => {
     const [what, option] = skipWords[reason];
     const where = `${nounFor(count, 'line')} ${lines.join(', ')}${count > lines.length ? ', …' : ''}`;
     return `skipped ${count} ${what} ${nounFor(count, 'row')} (${where})${option ? `; see ${option}` : ''}`;
   });
 
+/** A column's notes, as one phrase. Empty if it has none. */
+export const notesText = ({ notes = [] }: Pick<Column, 'notes'>): string => noticeTexts(notes).join(', ');
+
 /**
  * Describes the conventions assumed for a column's values, such as a decimal comma. Empty if there are none.
  */
-export const conventionText = ({ type, decimal, dateOrder, centuryStart, note }: Column): string =>
+export const conventionText = ({ type, decimal, dateOrder, centuryStart, notes }: Column): string =>
   [
     decimal === ',' && type !== 'string' && 'decimal comma',
     dateOrder && (dateOrder === 'dmy' ? 'day first' : 'month first'),
     centuryStart && `years ${centuryStart} to ${centuryStart + 99}`,
-    note,
+    notesText({ notes }),
   ]
     .filter(Boolean)
     .join(', ');
 
 /** Whether a column's values needed no more than the usual conventions: a decimal comma, or the day first. */
-export const isRoutineColumn = ({ dateOrder, centuryStart, note }: Column): boolean =>
-  !note && (dateOrder ? dateOrder === 'dmy' : !centuryStart);
+export const isRoutineColumn = ({ dateOrder, centuryStart, notes }: Column): boolean =>
+  !notes && (dateOrder ? dateOrder === 'dmy' : !centuryStart);
 
 /** Rejects an option for a column that no file has, which would otherwise be ignored. @throws ExpectedError */
 export const checkColumnOptions = (

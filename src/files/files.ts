@@ -6,8 +6,11 @@ export {
   conventionText,
   formatText,
   isRoutineColumn,
+  notesText,
   skippedTexts,
   totalText,
+  type WordedAssumptions,
+  worded,
 } from './assumptions-text.ts';
 export { csv } from './formats/csv.ts';
 export { dynamodbJson } from './formats/dynamodb.ts';
@@ -45,6 +48,7 @@ export {
   type PerColumn,
 } from './tables/columns.ts';
 export { fieldsOf, fixedLayoutSchema, typeOfField } from './tables/fixed-layout.ts';
+export { groupTotalsText } from './tables/group-totals.ts';
 export { skipReasons } from './tables/layout.ts';
 export { addValue, documentOfTitle, emptyProfile, type Profile } from './tables/profile.ts';
 export { type Cell, cellText, isEmpty, type Row, tableLimits } from './tables/rows.ts';

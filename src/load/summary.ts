@@ -1,4 +1,10 @@
-import { type Assumptions, conventionText, isRoutineColumn } from '../files/files.ts';
+import {
+  type Assumptions,
+  conventionText,
+  isRoutineColumn,
+  type WordedAssumptions,
+  worded,
+} from '../files/files.ts';
 import type { NoticeText } from '../shared/notice.ts';
 import type { FileValues } from './journal.ts';
 import type { NamedColumn } from './recipe/recipe.ts';
@@ -11,7 +17,7 @@ import type { Part } from './writing/relations.ts';
  * `Assumptions` in the documented `--json` shape: a workbook reports its sheets, a text file its encoding,
  * and a CSV file also its separator.
  */
-export type ReportedAssumptions = Omit<Assumptions, 'encoding' | 'separator' | 'sheet' | 'sheets'> &
+export type ReportedAssumptions = Omit<WordedAssumptions, 'encoding' | 'separator' | 'sheet' | 'sheets'> &
   (
     | Required<Pick<Assumptions, 'sheet' | 'sheets'>>
     | Required<Pick<Assumptions, 'encoding' | 'separator'>>
@@ -24,7 +30,7 @@ const reported = ({
   sheet,
   sheets = [],
   ...others
-}: Assumptions): ReportedAssumptions =>
+}: WordedAssumptions): ReportedAssumptions =>
   sheet === undefined
     ? { ...others, encoding, ...(separator !== undefined && { separator }) }
     : { ...others, sheet, sheets };
@@ -106,7 +112,7 @@ export const fileSummary = (
     ...(leftOut ? { leftOut } : {}),
     ...(version && { change: version.replaces ? 'corrected' : 'grew' }),
     rejects: rejects.first,
-    assumptions: assumptions ? reported(assumptions) : null,
+    assumptions: assumptions ? reported(worded(assumptions)) : null,
     columns: names.map((name, at) => ({
       name,
       title: input.columns[at]?.title ?? name,

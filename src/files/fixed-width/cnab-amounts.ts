@@ -1,8 +1,10 @@
 // What the amounts of a collection return mean, where banks differ. The sources are each bank's layout manual.
 
 import { decimalOf, decimalText } from '../../shared/decimal.ts';
+import type { Notice } from '../../shared/notice.ts';
 import { boundsOf } from '../tables/fixed-layout.ts';
 import { type Cell, cellText } from '../tables/rows.ts';
+import { totalAgreesNotice } from './notices.ts';
 
 /** A bill's cells by column. */
 export type Bill = Readonly<Record<string, Cell | undefined>>;
@@ -46,8 +48,8 @@ const trailerTotals400: Readonly<Record<string, readonly TrailerTotal[]>> = {
 
 export type AmountCheck = {
   readonly add: (bill: Bill) => void;
-  /** Says in one line whether the trailer's amounts agree with the bills. Empty if it states none. */
-  readonly notes: (trailer: string) => string[];
+  /** Says that the trailer's amounts agree with the bills. Empty if they do not, or if it states none. */
+  readonly notes: (trailer: string) => Notice[];
   readonly disagreement: (trailer: string) => string | undefined;
 };
 
@@ -76,9 +78,9 @@ export const openAmountCheck = (bank: string, width: number): AmountCheck => {
     return `the sum of valor in trailer DISAGREES: it states ${decimalText(wrong.cents, 2)} at ${wrong.at}, but the records${bills} give ${decimalText(wrong.sum, 2)}`;
   };
 
-  const notes = (trailer: string): string[] =>
-    statedIn(trailer).length > 0
-      ? [disagreement(trailer) ?? 'the sum of valor in trailer agrees with the records']
+  const notes = (trailer: string): Notice[] =>
+    statedIn(trailer).length > 0 && disagreement(trailer) === undefined
+      ? [totalAgreesNotice({ sum: 'valor', record: 'trailer' })]
       : [];
 
   return { add, notes, disagreement };

@@ -3,6 +3,7 @@ import { openDecoder } from '../../platform/io/encoding.ts';
 import { FileError, quoted } from '../../platform/io/file-error.ts';
 import { chunksOf, type Source } from '../../platform/io/source.ts';
 import { decimalText } from '../../shared/decimal.ts';
+import type { Notice } from '../../shared/notice.ts';
 import {
   boundsOf,
   type FixedField,
@@ -12,6 +13,7 @@ import {
 } from '../tables/fixed-layout.ts';
 import type { RecordOptions, Records } from '../tables/records.ts';
 import type { Cell, Row, RowProblem } from '../tables/rows.ts';
+import { totalAgreesNotice, totalIgnoredNotice, totalName } from './notices.ts';
 import { type Fail, type Line, openSequence } from './sequence.ts';
 
 const integerOf = (text: string): bigint | undefined => (/^[-+]?\d+$/.test(text) ? BigInt(text) : undefined);
@@ -40,7 +42,8 @@ const openChecks = (layout: FixedLayout, fail: Fail, ignoreTotals = false) => {
   const tallies = Object.entries(layout.records).flatMap(([owner, { checks }]) =>
     checks.map((check) => ({ ...check, owner, value: 0n })),
   );
-  const passed = new Set<string>();
+  const notes = new Map<string, Notice>();
+  const note = (notice: Notice): void => void notes.set(notice.message, notice);
   const add = ({ line, text, name, type }: Line): void => {
     for (const tally of tallies) {
       const { count, sum, since, owner } = tally;
@@ -51,17 +54,16 @@ const openChecks = (layout: FixedLayout, fail: Fail, ignoreTotals = false) => {
       if (owner !== name) continue;
       const written = text.slice(...boundsOf(tally.at)).trim();
       const stated = integerOf(written);
-      const what = sum === undefined ? 'count of records' : `sum of ${sum}`;
       const shown = (value: bigint): string => decimalText(value, fields.get(sum ?? '')?.decimals ?? 0);
-      const problem = `the ${what} at ${tally.at} is ${stated === undefined ? quoted(written) : shown(stated)}, but the records give ${shown(tally.value)}`;
+      const problem = `the ${totalName(sum)} at ${tally.at} is ${stated === undefined ? quoted(written) : shown(stated)}, but the records give ${shown(tally.value)}`;
 
       const agrees = stated === tally.value || stated === tally.value - BigInt(tally.mayOmit ?? 0);
-      if (agrees) passed.add(`the ${what} in ${owner} agrees with the records`);
-      else if (ignoreTotals) passed.add(`the ${what} in ${owner} DISAGREES with the records`);
+      if (agrees) note(totalAgreesNotice({ sum, record: owner }));
+      else if (ignoreTotals) note(totalIgnoredNotice({ sum, record: owner }));
       else fail(line, `${problem}; get the file again, correct the layout, or load it with --ignore-totals`);
     }
   };
-  return { add, notes: (): string[] => [...passed] };
+  return { add, notes: (): Notice[] => [...notes.values()] };
 };
 
 /**

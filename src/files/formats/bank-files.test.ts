@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { checkedTexts, worded } from '../assumptions-text.ts';
 import { readTable, type TableOptions } from '../reading/table.ts';
 import { cellText } from '../tables/rows.ts';
 import { formatOf } from './formats.ts';
@@ -11,7 +12,12 @@ const read = async (name: string, text: string, options: TableOptions = {}) => {
   const records = rows.map(({ cells }) =>
     Object.fromEntries(header.map((title, at) => [title, cellText(cells[at])])),
   );
-  return { header, records, notes: assumptions.notes ?? [], disagreement: assumptions.disagreement };
+  return {
+    header,
+    records,
+    notes: checkedTexts(worded(assumptions)),
+    disagreement: assumptions.disagreement,
+  };
 };
 
 describe('balances in an OFX statement', () => {

@@ -1,6 +1,7 @@
 import { openDecoder } from '../../platform/io/encoding.ts';
 import { FileError, quoted } from '../../platform/io/file-error.ts';
 import { headOf, type Source } from '../../platform/io/source.ts';
+import type { Notice } from '../../shared/notice.ts';
 import { amountPaid, openAmountCheck } from '../fixed-width/cnab-amounts.ts';
 import { cnab240Layout, cnab400Layout, trailingColumns } from '../fixed-width/cnab-layouts.ts';
 import { openFixedWidth } from '../fixed-width/records.ts';
@@ -9,16 +10,20 @@ import { type FixedLayout, fieldsOf, layoutAdvice, typeOfField } from '../tables
 import type { RecordOptions, Records } from '../tables/records.ts';
 import type { Row } from '../tables/rows.ts';
 import type { FileFormat } from './format.ts';
+import {
+  cnabLayoutNotice,
+  interestLeftOutNotice,
+  type RemittanceResult,
+  remittanceErrorsNotice,
+  remittanceResultNotice,
+} from './notices.ts';
 
 /** Position 143 of Caixa's header, in its answer to a remittance. */
-const remittanceResults: Readonly<Record<string, string>> = {
-  3: 'the bank accepted the remittance',
-  4: 'the bank accepted only PART of the remittance',
-  5: 'the bank REJECTED the remittance',
+const remittanceResults: Readonly<Record<string, RemittanceResult>> = {
+  3: 'accepted',
+  4: 'partial',
+  5: 'rejected',
 };
-
-const banrisulNote =
-  "by default, this bank's valor_pago leaves out juros; its contract with you may define it otherwise";
 
 const maxErrorLines = 10;
 
@@ -29,7 +34,12 @@ const remittanceErrors = (segment: string): string => {
   return `line ${Number(segment.slice(17, 23))}${errors.join(',')}`;
 };
 
-type Detected = { bank: string; what: string; layout: FixedLayout; remittanceResult: string | undefined };
+type Detected = {
+  bank: string;
+  what: string;
+  layout: FixedLayout;
+  remittanceResult: RemittanceResult | undefined;
+};
 
 /** Chooses the layout by the file's first two lines. @throws FileError if there is none for them */
 const detectLayout = async (source: Source, options: RecordOptions): Promise<Detected> => {
@@ -83,11 +93,11 @@ const openCnab = async (source: Source, options: RecordOptions): Promise<Records
     for await (const rows of records.batches) yield rows.map(completeRow);
   }
 
-  const notes = (): string[] => [
-    `read as ${what}`,
-    ...(remittanceResult ? [remittanceResult] : []),
-    ...(errors.length > 0 ? [`segment W lists errors in the remittance: ${errors.join('; ')}`] : []),
-    ...(bank === '041' && layout.width === 400 ? [banrisulNote] : []),
+  const notes = (): Notice[] => [
+    cnabLayoutNotice({ what }),
+    ...(remittanceResult ? [remittanceResultNotice({ result: remittanceResult })] : []),
+    ...(errors.length > 0 ? [remittanceErrorsNotice({ errors })] : []),
+    ...(bank === '041' && layout.width === 400 ? [interestLeftOutNotice()] : []),
     ...(records.facts().notes ?? []),
     ...amounts.notes(lastLine),
   ];

@@ -4,12 +4,12 @@ import { blocksOf, headOf, type Source, sizeOf, tailOf } from '../../platform/io
 import { detectDialect, hasOnlyDecimalCommas, separatorLine } from '../tables/csv-dialect.ts';
 import { openCsvSplitter } from '../tables/csv-records.ts';
 import { type ChunkReader, openCsvScanner } from '../tables/csv-scanner.ts';
-import { layoutAdvice } from '../tables/fixed-layout.ts';
 import type { LinePattern } from '../tables/line-pattern.ts';
 import { openMatchingAhead } from '../tables/matching-ahead.ts';
 import type { RecordOptions, Records } from '../tables/records.ts';
 import { mode, type PlainLines, type Row } from '../tables/rows.ts';
 import type { FileFormat } from './format.ts';
+import { mayBeFixedWidthNotice } from './notices.ts';
 
 /** @throws FileError if the text has too many control characters */
 const refuseBinary = (source: Source, text: string): void => {
@@ -79,7 +79,7 @@ const openCsv = async (source: Source, options: RecordOptions): Promise<Records>
   );
   const isFixed = options.separator === undefined && hasFixedWidths(lines, detected.separator);
   const dialect = isFixed && detected.separator !== ' ' ? { ...detected, separator: '', width: 1 } : detected;
-  const remarks = isFixed && { notes: [`this may be a fixed-width file; to split it, ${layoutAdvice}`] };
+  const remarks = isFixed && { notes: [mayBeFixedWidthNotice()] };
 
   const skipsFirst = separatorLine.test(sample);
   let decoder = openDecoder(source.name, options);

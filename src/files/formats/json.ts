@@ -7,6 +7,7 @@ import { type Row, tableLimits } from '../tables/rows.ts';
 import type { FileFormat } from './format.ts';
 import { openJsonRows } from './json-rows.ts';
 import { ndjson, openJsonLines } from './ndjson.ts';
+import { documentIsOneRowNotice } from './notices.ts';
 
 /**
  * Matches one JSON token: a string, a punctuation mark, or a run of other characters. An unfinished string
@@ -180,7 +181,7 @@ const openJson = async (source: Source, options: RecordOptions): Promise<Records
       : openDocument(source, undefined, options);
   if (advice === undefined) return opened;
 
-  const notes = [`the document is one row; ${advice}`];
+  const notes = [documentIsOneRowNotice({ advice })];
   return {
     ...opened,
     batches: advised(source, opened.batches, advice),

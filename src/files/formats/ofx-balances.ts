@@ -2,8 +2,9 @@
 // out of the rows, and the transactions are checked against them instead.
 
 import { decimalText } from '../../shared/decimal.ts';
+import type { Notice } from '../../shared/notice.ts';
 import { foldText } from '../../shared/wording/accents.ts';
-import { counted, nounFor } from '../../shared/wording/counted.ts';
+import { balancesAgreeNotice, balancesSkippedNotice, ledgerBalanceDiffersNotice } from './notices.ts';
 
 /** An entry of a statement. `day` is an ISO date, and `labels` are its NAME and MEMO. */
 export type Entry = {
@@ -61,13 +62,11 @@ export type BalanceCheck = {
   readonly add: (entry: Entry) => boolean;
   /** Ends an account's statement, with its LEDGERBAL if that is the balance after its last transaction. */
   readonly endStatement: (ledger?: { line: number; cents: bigint }) => void;
-  /** Says which entries are balances, and in one line whether the transactions agree with them. */
-  readonly notes: (areKept: boolean) => string[];
+  /** Says which entries are balances, and whether the transactions agree with them, unless a disagreement is proved. */
+  readonly notes: (areKept: boolean) => Notice[];
   /** A disagreement among the listed balances. LEDGERBAL proves none, since many banks write today's balance there. */
   readonly provedDisagreement: () => string | undefined;
 };
-
-const maxLinesNamed = 10;
 
 /** Compares by day, because a bank may list a day's balance before its transactions, or the newest day first. */
 export const openBalanceCheck = (): BalanceCheck => {
@@ -109,17 +108,14 @@ export const openBalanceCheck = (): BalanceCheck => {
     lastDay = beforeAll;
   };
 
-  const notes = (areKept: boolean): string[] => {
-    const more = lines.length > maxLinesNamed ? ', …' : '';
-    const where = `${nounFor(lines.length, 'line')} ${lines.slice(0, maxLinesNamed).join(', ')}${more}`;
-    const skipped = `skipped ${counted(lines.length, 'balance row')} (${where}); see --keep-totals`;
+  const notes = (areKept: boolean): Notice[] => {
+    const skipped = lines.length > 0 && !areKept ? [balancesSkippedNotice({ lines })] : [];
+    if (compared === 0 || proved !== undefined) return skipped;
 
-    return [
-      ...(lines.length > 0 && !areKept ? [skipped] : []),
-      ...(compared > 0
-        ? [proved ?? disagreement ?? `the ${compared} balances agree with the transactions`]
-        : []),
-    ];
+    const outcome = disagreement
+      ? ledgerBalanceDiffersNotice({ difference: disagreement })
+      : balancesAgreeNotice({ count: compared });
+    return [...skipped, outcome];
   };
 
   return { add, endStatement, notes, provedDisagreement: () => proved };

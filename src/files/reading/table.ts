@@ -2,11 +2,12 @@ import { FileError } from '../../platform/io/file-error.ts';
 import type { Source } from '../../platform/io/source.ts';
 import type { FileFormat } from '../formats/format.ts';
 import { openRecords } from '../formats/formats.ts';
-import { findGroupTotals, type GroupTotals, groupTotalsText } from '../tables/group-totals.ts';
+import { findGroupTotals, type GroupTotals } from '../tables/group-totals.ts';
 import { isValue } from '../tables/header.ts';
 import { findLayout, hasKeysIn, type Layout, type LayoutOptions, type Skipped } from '../tables/layout.ts';
 import type { LinePattern } from '../tables/line-pattern.ts';
 import { type MergedRange, openLabelFiller } from '../tables/merged.ts';
+import { numbersInHeaderNotice } from '../tables/notices.ts';
 import type { FileFacts, RecordOptions, Records, Scan } from '../tables/records.ts';
 import { columnsToSum, openRowFilter } from '../tables/row-filter.ts';
 import { isEmpty, isPlainLines, type PlainLines, type Row } from '../tables/rows.ts';
@@ -26,6 +27,8 @@ export type Assumptions = FileFacts & {
    * that matches and for the first few that do not.
    */
   readonly totals?: readonly TotalCheck[];
+  /** Rows that were read as data, although each is the sum of the rows next to it. They stop a load. */
+  readonly groupTotals?: GroupTotals;
 };
 
 export type Table = AsyncDisposable & {
@@ -185,10 +188,7 @@ const findTable = async (source: Source, records: Records, options: TableOptions
   const groups = isWhole ? groupTotalsIn(detected, sample, options) : undefined;
   const layout = options.skipTotals ? { ...detected, totalLines: groups?.lines } : detected;
   const mayBeData = headerLine === undefined && !options.knownHeader && layout.titles.some(isValue);
-  const remarks = [
-    ...(mayBeData ? ['the header has numbers; if that line is data, pass --no-header'] : []),
-    ...(groups && !options.skipTotals ? [groupTotalsText(groups)] : []),
-  ];
+  const remarks = mayBeData ? [numbersInHeaderNotice()] : [];
 
   const labels =
     options.repeatMerged === 'labels' ? openLabelFiller(records.merged ?? [], layout) : undefined;
@@ -241,10 +241,11 @@ const findTable = async (source: Source, records: Records, options: TableOptions
     })),
     assumptions: () => {
       const facts = records.facts();
-      const notes = [...(facts.notes ?? []), ...(labels?.facts().notes ?? []), ...remarks];
+      const notes = [...(facts.notes ?? []), ...(labels?.notes() ?? []), ...remarks];
       return {
         ...facts,
         ...(notes.length > 0 && { notes }),
+        ...(groups && !options.skipTotals && { groupTotals: groups }),
         headerLine: layout.headerLine,
         ...filter.findings(),
       };

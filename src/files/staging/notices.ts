@@ -7,12 +7,6 @@ export const memberSkippedNotice = defineNotice({
     `${fileName}/${name}: not a data file, skipped`,
 });
 
-export const jsonDocumentNotice = defineNotice({
-  code: 'files.json_document',
-  harmlessBecause: 'The query reads the whole document, and stores nothing.',
-  message: ({ path, note }: { path: string; note: string }) => `${path}: ${note}`,
-});
-
 export const sharedRowsRepeatedNotice = defineNotice({
   code: 'files.shared_rows_repeated',
   harmlessBecause: 'The query shows the rows that the files have, and stores nothing.',

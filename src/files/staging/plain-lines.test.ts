@@ -263,7 +263,7 @@ it("the fast CSV path compares the spellings in a file's first lines, however lo
   const file = await fileOf(`x,pad\n${rows.join('')}`);
 
   const { columns } = await inspect(file, { bulkBytes: 0 });
-  expect(columns[0]?.note).toContain('on line 192');
+  expect(columns[0]?.notes).toMatchObject([{ data: { line: 192 } }]);
   expect(columns).toEqual((await inspect(file, { bulkBytes: Infinity })).columns);
 });
 

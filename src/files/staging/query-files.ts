@@ -7,14 +7,15 @@ import { type DuckSession, quoteName, quoteText } from '../../platform/duckdb/se
 import { FileError } from '../../platform/io/file-error.ts';
 import { chunksOf } from '../../platform/io/source.ts';
 import { asUtf8 } from '../../platform/io/text-file.ts';
-import { checkedTexts, conventionText, formatText, skippedTexts } from '../assumptions-text.ts';
+import { prefixNotice } from '../../shared/notice.ts';
+import { checkedTexts, conventionText, formatText, skippedTexts, worded } from '../assumptions-text.ts';
 import { json } from '../formats/json.ts';
 import { openTable } from '../reading/table.ts';
 import type { Column, ColumnType } from '../tables/columns.ts';
 import { type Inspected, type InspectOptions, inspect } from './inspect.ts';
 import { type DataFile, type Scratch, spool, unpack } from './local-files.ts';
 import { requireOneTable, splitMemberPath } from './members.ts';
-import { fileReadAsNotice, jsonDocumentNotice, sharedRowsRepeatedNotice } from './notices.ts';
+import { fileReadAsNotice, sharedRowsRepeatedNotice } from './notices.ts';
 import { partitionFolders } from './partitions.ts';
 import { stageRows } from './staged-rows.ts';
 import { commonType } from './unify.ts';
@@ -105,7 +106,7 @@ export const noteJsonRecords = async ({ notice }: Scratch, path: string): Promis
   if (!/\.json$/i.test(path) || !(await stat(path).catch(() => undefined))?.isFile()) return;
 
   await using table = await openTable({ name: path, path, format: json }).catch(() => undefined);
-  for (const note of table?.assumptions().notes ?? []) notice?.(jsonDocumentNotice({ path, note }));
+  for (const note of table?.assumptions().notes ?? []) notice?.(prefixNotice(`${path}: `, note));
 };
 
 /**
@@ -167,7 +168,7 @@ export const stageForQuery = async (
     const lines = [
       formatText(assumptions),
       ...skippedTexts(assumptions),
-      ...checkedTexts(assumptions),
+      ...checkedTexts(worded(assumptions)),
       ...notes,
     ];
     scratch.notice?.(fileReadAsNotice({ name: input.name, lines }));

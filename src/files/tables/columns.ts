@@ -1,5 +1,6 @@
 import { titleKey } from '../../platform/columns/names.ts';
 import type { ColumnType } from '../../platform/columns/rule.ts';
+import type { Notice } from '../../shared/notice.ts';
 import type { DateOrder } from '../../shared/written/date.ts';
 import type { DocumentKind } from '../../shared/written/document.ts';
 import type { DecimalMark } from '../../shared/written/number.ts';
@@ -109,7 +110,7 @@ export type Column = {
   /** True if every value is empty, so the type is only a default. */
   readonly empty?: true;
   /** A remark for the user about how the column was read. */
-  readonly note?: string;
+  readonly notes?: readonly Notice[];
 };
 
 /**

@@ -6,7 +6,7 @@ import {
   workbookWith,
   zipOf,
 } from '../../../test/files/workbook.ts';
-import { checkedTexts } from '../assumptions-text.ts';
+import { checkedTexts, notesText, worded } from '../assumptions-text.ts';
 import { formatOf } from '../formats/formats.ts';
 import { openTable } from '../reading/table.ts';
 import { profileTable, rowReader, type TypedOptions } from '../reading/typed-table.ts';
@@ -23,7 +23,9 @@ const read = async (content: string | Buffer, options: TypedOptions = {}, name =
   return {
     header: table.header.join('|'),
     rows: rows.map(({ values, problem }) => problem?.message ?? values.join('|')),
-    notes: [...checkedTexts(table.assumptions()), ...columns.flatMap(({ note }) => note ?? [])].join('\n'),
+    notes: [...checkedTexts(worded(table.assumptions())), ...columns.map(notesText).filter(Boolean)].join(
+      '\n',
+    ),
   };
 };
 

@@ -1,5 +1,5 @@
-// Reports often list a group, such as a region, among its members, without the word "total". Such rows are data, but
-// a sum over the table counts their amounts twice, so the reader names them.
+// Reports often list a group, such as a region, among its members, without the word "total". Such rows may be data, but
+// a sum over the table counts their amounts twice, so a query names them and a load asks.
 
 import { withoutFootnote } from './profile.ts';
 import type { Row } from './rows.ts';
@@ -70,5 +70,5 @@ export const groupTotalsText = ({ column, lines }: GroupTotals): string => {
   const listed = `${lines.slice(0, 10).join(', ')}${lines.length > 10 ? ', …' : ''}`;
   const [subject, object] =
     lines.length > 1 ? [`lines ${listed} were`, 'each'] : [`line ${listed} was`, 'it'];
-  return `${subject} read as data, although ${object} is the sum of the rows next to it in "${column}"; pass --skip-totals, or sums count those rows twice`;
+  return `${subject} read as data, although ${object} is the sum of the rows next to it in "${column}"`;
 };

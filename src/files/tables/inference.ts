@@ -3,8 +3,30 @@ import { isMissing } from '../../platform/columns/read.ts';
 import { type ColumnType, isTemporal } from '../../platform/columns/rule.ts';
 import { hasWord, isPortuguese, namesMoney } from '../../platform/columns/vocabulary.ts';
 import { FileError, quoted } from '../../platform/io/file-error.ts';
+import type { Notice } from '../../shared/notice.ts';
 import { type DateOrder, defaultCenturyStart } from '../../shared/written/date.ts';
 import type { DecimalMark } from '../../shared/written/number.ts';
+import {
+  cutToMicrosecondsNotice,
+  dayFirstNotice,
+  debitCreditNotice,
+  defaultZoneNotice,
+  footnotesRemovedNotice,
+  inexactSumNotice,
+  mayBeDatesNotice,
+  monthlySeriesNotice,
+  oddValueNotice,
+  outlineCodesNotice,
+  percentagesNotice,
+  pointAssumedNotice,
+  readAsNullNotice,
+  respelledNumberNotice,
+  serialDatesNotice,
+  statedZoneNotice,
+  wholeDecimalsNotice,
+  wordsAmongDatesNotice,
+  zerosRestoredNotice,
+} from './column-notices.ts';
 import { type Column, type ColumnOptions, type KnownColumn, optionFor } from './columns.ts';
 import {
   type Chosen,
@@ -101,22 +123,17 @@ const textColumn = (title: string, profile: Profile, isInferred: boolean): Colum
   if (isInferred && Object.values(profile.counts).every((count) => count === 0))
     return { title, type: 'string', empty: true };
   if (document && short.valid > 0 && short.valid >= 9 * short.invalid)
-    return { title, type: 'string', document, note: `leading zeros restored: ${short.valid}` };
+    return { title, type: 'string', document, notes: [zerosRestoredNotice({ count: short.valid })] };
   const { kind, share } = mainKind(profile);
   const isOutline = isInferred && kind === 'number' && share === 1 && !holdsCodes(title, profile);
   if (isOutline) {
-    const note = `text, because its title suggests codes such as 1.10; if they are numbers, pass --type ${snakeCase(title)}=double`;
-    return { title, type: 'string', note };
+    return { title, type: 'string', notes: [outlineCodesNotice({ title })] };
   }
 
   const odd = Object.entries(first).find(([other]) => other !== kind && other in profile.counts)?.[1];
   if (!isInferred || kind === 'text' || share === 1 || !odd || profile.flags.code)
     return { title, type: 'string' };
-  return {
-    title,
-    type: 'string',
-    note: `text, because line ${odd.line} has ${quoted(odd.text)}; --type sets another type`,
-  };
+  return { title, type: 'string', notes: [oddValueNotice(odd)] };
 };
 
 /**
@@ -131,21 +148,18 @@ const numberNote = (
   type: ColumnType,
   profile: Profile,
   mark: DecimalMark,
-): string | undefined => {
+): Notice | undefined => {
   const { flags, digits, first } = profile;
-  if (flags.debitCredit) return 'D read as negative, C as positive';
-  if (first.respelled && type === 'double')
-    return `${quoted(first.respelled.text)} on line ${first.respelled.line} equals an earlier value as a number; if they are codes, pass --type ${snakeCase(title)}=string`;
-  if (first.percentage) return 'percentages read as fractions';
-  if (type === 'double' && mayLoseCents(profile, digits[mark]))
-    return `a sum may lose cents; for exact amounts, pass --type '${snakeCase(title)}=decimal(38,2)'`;
+  if (flags.debitCredit) return debitCreditNotice();
+  if (first.respelled && type === 'double') return respelledNumberNotice({ title, ...first.respelled });
+  if (first.percentage) return percentagesNotice();
+  if (type === 'double' && mayLoseCents(profile, digits[mark])) return inexactSumNotice({ title });
 
   const areWhole = type === 'double' && !flags.exponent && !digits[mark].usedScale;
-  if (areWhole && hasWord(title, 'code', 'numbered'))
-    return `whole numbers written with decimals; if they are ids, pass --type ${snakeCase(title)}=long`;
+  if (areWhole && hasWord(title, 'code', 'numbered')) return wholeDecimalsNotice({ title });
 
   const mayBeDates = type === 'long' && [5, 8].includes(digits['.'].whole) && hasWord(title, 'date');
-  return mayBeDates ? `may be dates; see --type ${snakeCase(title)}=date` : undefined;
+  return mayBeDates ? mayBeDatesNotice({ title }) : undefined;
 };
 
 /**
@@ -166,11 +180,13 @@ type Subject = {
 
 type Contexts = ReturnType<typeof contextsOf> & { readonly isPortuguese: boolean };
 
-const joined = (...notes: (string | false | undefined)[]): string | undefined =>
-  notes.filter(Boolean).join(', ') || undefined;
+const present = (...notes: (Notice | false | undefined)[]): Notice[] | undefined => {
+  const found = notes.flatMap((note) => note || []);
+  return found.length > 0 ? found : undefined;
+};
 
-const nullNote = (example: Profile['first']['missing']): string | undefined =>
-  example && `${quoted(example.text)} read as null (first on line ${example.line})`;
+const nullNote = (example: Profile['first']['missing']): Notice | undefined =>
+  example && readAsNullNotice(example);
 
 const keptOrWidenedType = (
   { title, widens, profile }: Subject,
@@ -191,14 +207,14 @@ const zoneOf = (
   subject: Subject,
   stated: string | undefined,
   { purpose, defaultZone = 'UTC' }: ColumnOptions,
-): Pick<Column, 'timeZone' | 'note'> => {
+): { timeZone?: string; note?: Notice } => {
   const { name, title, given, widens, known, profile } = subject;
   const { local } = profile.first;
   const timeZone = stated ?? known.timeZone;
   if (!local) return {};
-  if (timeZone) return { timeZone, note: `times without an offset read in ${timeZone}` };
+  if (timeZone) return { timeZone, note: statedZoneNotice({ zone: timeZone }) };
   if (purpose === 'query' || (given && !widens))
-    return { timeZone: defaultZone, note: `times without an offset read in ${defaultZone}; see --time-zone` };
+    return { timeZone: defaultZone, note: defaultZoneNotice({ zone: defaultZone }) };
   const problem = `${quoted(local.text)} in column ${quoted(title)} has no offset, unlike the column's other times; pass its zone, such as --time-zone America/Sao_Paulo`;
   throw new FileError('ambiguous', { name, line: local.line }, problem);
 };
@@ -207,15 +223,12 @@ const zoneOf = (
 const usualOrder = (
   { title, profile }: Subject,
   contexts: Contexts,
-): { order: DateOrder; note: string } | undefined => {
+): { order: DateOrder; note: Notice } | undefined => {
   const months = monthsOfSeries(profile, 'mdy').length;
-  if (months >= 12)
-    return { order: 'mdy', note: 'since that gives one date for each month; see --date-order' };
+  if (months >= 12) return { order: 'mdy', note: monthlySeriesNotice() };
   if (!contexts.isPortuguese && !/^data(_|$)/.test(snakeCase(title))) return undefined;
 
-  const advice =
-    months > 0 ? 'if each date stands for another month, pass --date-order mdy' : 'see --date-order';
-  return { order: 'dmy', note: `as is usual in Portuguese; ${advice}` };
+  return { order: 'dmy', note: dayFirstNotice({ mayBeMonths: months > 0 }) };
 };
 
 /** A word among dates, such as "Indeterminado", says more than a null would, so its row is set aside. */
@@ -224,11 +237,11 @@ const wordNote = ({
   alias = snakeCase(title),
   profile: { first },
   widens,
-}: Subject): string | undefined => {
+}: Subject): Notice | undefined => {
   const word = first.word ?? first.text;
   if (!word || !widens || /\d/.test(word.text) || isMissing(word.text)) return undefined;
 
-  return `--type ${alias}=string also loads the rows with words such as ${quoted(word.text)}`;
+  return wordsAmongDatesNotice({ name: alias, text: word.text });
 };
 
 const dateColumn = (subject: Subject, contexts: Contexts, options: ColumnOptions): Column => {
@@ -244,8 +257,7 @@ const dateColumn = (subject: Subject, contexts: Contexts, options: ColumnOptions
   const isInstant = flags.zone || (flags.time && (statedZone ?? known.timeZone) !== undefined);
   const own: ColumnType = isInstant ? 'timestamptz' : flags.time ? 'timestamp' : 'date';
   const typed = given ? keptOrWidenedType(subject, given, options) : { type: own };
-  const { timeZone, note }: Partial<Column> =
-    typed.type === 'timestamptz' ? zoneOf(subject, statedZone, options) : {};
+  const { timeZone, note } = typed.type === 'timestamptz' ? zoneOf(subject, statedZone, options) : {};
   return {
     title,
     ...typed,
@@ -255,11 +267,11 @@ const dateColumn = (subject: Subject, contexts: Contexts, options: ColumnOptions
     timeZone,
     centuryStart: flags.shortYear && (options.centuryStart ?? defaultCenturyStart),
     missing: first.missing?.text,
-    note: joined(
+    notes: present(
       isAssumed && usual?.note,
-      !given && holdsSerials(title, profile) && "a spreadsheet's serial numbers read as dates",
+      !given && holdsSerials(title, profile) && serialDatesNotice(),
       nullNote(first.missing),
-      flags.nanoseconds && typed.type !== 'date' && 'cut to microseconds',
+      flags.nanoseconds && typed.type !== 'date' && cutToMicrosecondsNotice(),
       note,
       wordNote(subject),
     ),
@@ -322,9 +334,9 @@ const numberColumn = (subject: Subject, contexts: Contexts, options: ColumnOptio
     missing: first.missing?.text,
     currency: flags.currency,
     hasFootnotes: first.footnote && true,
-    note: joined(
-      isAssumed && decimal === '.' && 'decimal point assumed; see --decimal',
-      first.footnote && `footnote marks removed, as in ${quoted(first.footnote.text)}`,
+    notes: present(
+      isAssumed && decimal === '.' && pointAssumedNotice(),
+      first.footnote && footnotesRemovedNotice(first.footnote),
       nullNote(first.missing),
       note,
     ),
@@ -388,7 +400,7 @@ export const decideColumns = (
       ...column,
       alias: subject.alias,
       ...(options.scientific && { scientific: true }),
-      ...(error && { errorsAsNull: true, note: joined(column.note, nullNote(error)) }),
+      ...(error && { errorsAsNull: true, notes: [...(column.notes ?? []), readAsNullNotice(error)] }),
     };
   });
 };

@@ -1,6 +1,7 @@
 import { hasWord } from '../../platform/columns/vocabulary.ts';
-import { quoted } from '../../platform/io/file-error.ts';
+import type { Notice } from '../../shared/notice.ts';
 import type { Layout } from './layout.ts';
+import { mergedLabelsNotice, mergedNumbersNotice } from './notices.ts';
 import { type Cell, cellText, type Row } from './rows.ts';
 import { readingsOf } from './sums.ts';
 
@@ -55,7 +56,7 @@ export async function* repeatMerged(
  * identifier, such as an account number: a copied amount would be counted twice.
  */
 export const openLabelFiller = (ranges: readonly MergedRange[], { header, offset, firstLine }: Layout) => {
-  const notes = new Set<string>();
+  const notes = new Map<string, Notice>();
   const repeats = (value: Cell, { left }: MergedRange): boolean => {
     const title = header[left - offset] ?? '';
     const isCode =
@@ -63,11 +64,8 @@ export const openLabelFiller = (ranges: readonly MergedRange[], { header, offset
       hasWord(title, 'code', 'numbered', 'document', 'period', 'ordinal') &&
       !hasWord(title, 'money', 'measure', 'quantity', 'aggregate');
     const isLabel = isCode || readingsOf(value) === undefined;
-    notes.add(
-      isLabel
-        ? `merged cells in column ${quoted(title)} apply to all of their rows`
-        : `merged numbers in column ${quoted(title)} count once, in their first row`,
-    );
+    const notice = isLabel ? mergedLabelsNotice({ title }) : mergedNumbersNotice({ title });
+    notes.set(notice.message, notice);
     return isLabel;
   };
   return {
@@ -75,6 +73,6 @@ export const openLabelFiller = (ranges: readonly MergedRange[], { header, offset
       ranges.filter(({ top }) => top >= firstLine),
       repeats,
     ),
-    facts: (): { notes?: string[] } => (notes.size > 0 ? { notes: [...notes] } : {}),
+    notes: (): Notice[] => [...notes.values()],
   };
 };

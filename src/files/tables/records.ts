@@ -1,5 +1,6 @@
 import type { ColumnType } from '../../platform/columns/rule.ts';
 import type { EncodingOptions } from '../../platform/io/encoding.ts';
+import type { Notice } from '../../shared/notice.ts';
 import type { CsvDialect } from './csv-records.ts';
 import type { FixedLayout } from './fixed-layout.ts';
 import type { KnownHeader } from './header.ts';
@@ -43,10 +44,10 @@ export type FileFacts = {
   readonly separator?: string;
   readonly sheet?: string;
   readonly sheets?: readonly { name: string; hidden: boolean }[];
-  /** The one of the `notes` that proves rows to be missing or wrong, such as a trailer's sum. */
+  /** What proves rows to be missing or wrong, such as a trailer's sum. It stops a load. */
   readonly disagreement?: string | undefined;
   /** Further remarks for the user about how the file was read. */
-  readonly notes?: readonly string[];
+  readonly notes?: readonly Notice[];
 };
 
 /** All rows of a file, before captions, the header and total rows are separated from the data. */

@@ -9,7 +9,7 @@ import type { Work } from '../work.ts';
 import { checkDateOrders } from './date-orders.ts';
 import { checkDeliveries, type Delivered } from './deliveries.ts';
 import { checkLostColumns } from './lost-columns.ts';
-import { checkTotals } from './totals.ts';
+import { checkGroupTotals, checkTotals } from './totals.ts';
 
 /** Many rejected rows suggest the wrong file, or the wrong options. */
 const checkRejects = ({ request, target }: Work, files: readonly FileSummary[]): void => {
@@ -63,6 +63,7 @@ export const checkCompleteness = async (
   await checkDeliveries(work, selection, reading, delivered);
   checkRejects(work, files);
   checkTotals(work.request, files);
+  checkGroupTotals(work.request, files);
   await checkLostColumns(work, reading, delivered);
   await checkDateOrders(work, selection, delivered);
 };

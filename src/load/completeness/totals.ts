@@ -1,4 +1,4 @@
-import { totalText } from '../../files/files.ts';
+import { groupTotalsText, totalText } from '../../files/files.ts';
 import { ExpectedError } from '../../platform/errors.ts';
 import type { LoadRequest } from '../request.ts';
 import type { FileSummary } from '../summary.ts';
@@ -17,7 +17,21 @@ export const checkTotals = ({ ignoreTotals }: LoadRequest, files: readonly FileS
     if (!disagreement || ignoreTotals || quarantined > 0) continue;
 
     const problem = `${name}: ${disagreement}, so nothing was loaded. ${advice}${check ? ', or pass --keep-totals if the line is data' : ''}`;
-    const notes = (assumptions?.notes ?? []).filter((note) => note !== disagreement);
-    throw new ExpectedError([problem, ...notes].join('\n  '), 1);
+    throw new ExpectedError([problem, ...(assumptions?.notes ?? [])].join('\n  '), 1);
+  }
+};
+
+/**
+ * Fails the load if rows without a total's label add up the rows next to them, as a region does its states.
+ * @throws ExpectedError
+ */
+export const checkGroupTotals = ({ ignoreTotals }: LoadRequest, files: readonly FileSummary[]): void => {
+  for (const { name, assumptions } of files) {
+    if (!assumptions?.groupTotals || ignoreTotals) continue;
+
+    throw new ExpectedError(
+      `${name}: ${groupTotalsText(assumptions.groupTotals)}. Sums would count those rows twice, so nothing was loaded. To leave such lines out, pass --skip-totals. To load every line, including any total, pass --keep-totals. The table remembers either. To load only these lines as data this time, pass --ignore-totals`,
+      1,
+    );
   }
 };

@@ -18,6 +18,34 @@ const rowsOf = async (text: string, ...args: string[]): Promise<number> =>
   (await put('f.preview', text, '--dry-run', ...args)).rows;
 const alter = (table: string, ...args: string[]) => t.lastro(['table', 'alter', table, ...args]);
 
+describe('totals of groups that have no label', () => {
+  const regions = (...last: string[]): string =>
+    [
+      'local;saldo',
+      'Sul;350,23',
+      'PR;120,11',
+      'SC;230,12',
+      'Norte;715,26',
+      'AM;310,25',
+      'PA;405,01',
+      ...last,
+      '',
+    ].join('\n');
+
+  it('stop a load, which names the lines and the ways forward', async () => {
+    await expect(rowsOf(regions())).rejects.toThrow(/lines 2, 5 .* nothing was loaded.*--skip-totals/);
+    expect(await rowsOf(regions(), '--ignore-totals')).toBe(6);
+  });
+
+  it.each([
+    ['skip', 4],
+    ['keep', 6],
+  ])('follow --%s-totals in later loads too', async (answer, rows) => {
+    expect((await put(`f.${answer}`, regions(), `--${answer}-totals`)).rows).toBe(rows);
+    expect((await put(`f.${answer}`, regions('RR;0,00'), '--append')).rows).toBe(rows + 1);
+  });
+});
+
 describe('totals at the end of a file', () => {
   const rows = 'nome;valor\nA;10,00\nB;20,00\n';
 
