@@ -1361,6 +1361,8 @@ CREATE TABLE model_versions (
   run_id text NOT NULL,
   trained_by text NOT NULL,
   trained_at timestamp with time zone NOT NULL,
+  lacked_comparison boolean NOT NULL DEFAULT false,
+  comparison_objections jsonb NOT NULL DEFAULT '[]'::jsonb,
   UNIQUE (model, version_id),
   PRIMARY KEY (model, number),
   FOREIGN KEY (run_id) REFERENCES runs(run_id),

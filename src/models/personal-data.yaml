@@ -18,7 +18,7 @@
     revisoes_decisao: { kept: pedida_por pedido respondida_por resposta, text: pedido resposta, plain: decisao_id resultado }
     model_versions:
       kept: declaration trained_by
-      plain: model version_id area_id artefact snapshots evaluation objections run_id
+      plain: model version_id area_id artefact snapshots evaluation objections comparison_objections run_id
     model_roles: { kept: given_by reason, text: reason, plain: model role overruled overruled_details }
     model_comparisons: { plain: model result }
     model_reports: { plain: model report retrain }

@@ -11,7 +11,13 @@ import { loadWithCutOff } from '../versions/cut-off.ts';
 import { type Objection, objectionId, objectionText } from '../versions/objection-wording.ts';
 import { isRewording } from '../versions/rewording.ts';
 import { roleHistory } from '../versions/roles.ts';
-import { loadArtefact, loadTrained, readProvenance, type Version } from '../versions/versions.ts';
+import {
+  loadArtefact,
+  loadTrained,
+  readProvenance,
+  readTrainingComparison,
+  type Version,
+} from '../versions/versions.ts';
 import { type Callers, callersOf } from './callers.ts';
 import { type Pairing, readPairing } from './comparisons.ts';
 import { fairnessObjections, uncheckedGroupNotices } from './fairness.ts';
@@ -70,15 +76,6 @@ export type Verdict = {
   readonly lacksComparison: boolean;
 };
 
-/**
- * Matches the objections that come from a comparison with the champion. Earlier releases stored only these,
- * not the comparison itself.
- */
-const comparisonWording = /than the champion|no good or no bad/;
-
-/** The stored objection to a version whose training could not read the champion's variables. Stored versions have only this text, so it must not change. */
-export const notComparedInTraining = 'it could not be compared with the champion when it was trained';
-
 /** It names no counts, because a second approver must find the objection that the first one overruled. */
 const callerObjections = ({ variables, features, ruleFields, isStillRefused }: Callers): Objection[] =>
   isStillRefused ? [{ code: 'callers', variables: [...variables, ...features, ...ruleFields] }] : [];
@@ -131,15 +128,14 @@ const examine = async (db: Db, version: Version, isAutomatic: boolean): Promise<
   if (champion === undefined || pairing)
     return { objections, notices, champion, pairing, lacksComparison: false };
 
+  const atTraining = await readTrainingComparison(db, version);
   const lacksComparison =
     champions.find(({ from }) => from <= trainedAt)?.number !== champion ||
-    version.objections.includes(notComparedInTraining) ||
+    atTraining.isMissing ||
     redefinedFeatures(await loadArtefact(db, model, champion), declaration).length > 0;
   const compared: Objection[] = lacksComparison
     ? [{ code: 'not-compared', champion, command: `lastro model report ${model} ${number}` }]
-    : version.objections
-        .filter((each) => comparisonWording.test(each))
-        .map((text) => ({ code: 'recorded', text }));
+    : atTraining.objections;
   return { objections: [...objections, ...compared], notices, champion, pairing, lacksComparison };
 };
 

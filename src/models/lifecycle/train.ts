@@ -10,7 +10,7 @@ import { notifyArea } from '../events.ts';
 import { hasVariablesOf } from '../features/rivals.ts';
 import { type Pairing, pairVersions, storePairing } from '../gate/comparisons.ts';
 import { gatherForBoth } from '../gate/gather-both.ts';
-import { judge, notComparedInTraining, objectionsTo } from '../gate/objections.ts';
+import { judge, objectionsTo } from '../gate/objections.ts';
 import { isPromotedByGate } from '../monitoring/retraining.ts';
 import { type FittedVersion, fitVersion } from '../training/fit-version.ts';
 import { importedModelOf, readImportedModel } from '../training/imported-model.ts';
@@ -191,7 +191,10 @@ export const trainModel = (
         validation,
         pairing: champion === undefined ? undefined : pairings.get(champion),
       }).map(objectionText);
-      if (champion !== undefined && !pairings.has(champion)) objections.push(notComparedInTraining);
+      const lackedComparison = champion !== undefined && !pairings.has(champion);
+      if (lackedComparison) {
+        objections.push('it could not be compared with the champion when it was trained');
+      }
 
       const given = { by: runOrigin().startedBy, reason, at: run.at };
       return transaction(pool, async (tx) => {
@@ -201,6 +204,7 @@ export const trainModel = (
           moment,
           fitted,
           objections,
+          lackedComparison,
           runId: run.runId,
           by: given.by,
           at: run.at,

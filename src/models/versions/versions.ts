@@ -6,6 +6,7 @@ import { type Artefact, readArtefact, withExplainedGaps } from '../training/arte
 import type { Evaluation } from '../training/evaluation.ts';
 import type { FittedVersion } from '../training/fit-version.ts';
 import type { TrainingAsOf } from '../training/people.ts';
+import type { Objection } from './objection-wording.ts';
 
 /** A version's metadata, without its artefact. */
 export type Version = {
@@ -54,6 +55,8 @@ export type NewVersion = {
   readonly moment: TrainingAsOf;
   readonly fitted: FittedVersion;
   readonly objections: readonly string[];
+  /** True if there is a champion, and the training could not compare the version with it. */
+  readonly lackedComparison?: boolean;
   readonly runId: string;
   readonly by: string;
   readonly at: Date;
@@ -64,7 +67,7 @@ export const storeVersion = async (
   tx: Tx,
   version: NewVersion,
 ): Promise<{ version: Version; isNew: boolean }> => {
-  const { declaration, moment, fitted, objections, runId, by, at } = version;
+  const { declaration, moment, fitted, objections, lackedComparison = false, runId, by, at } = version;
   const { name: model, area } = declaration;
   const known = await tx.query<Version>(
     `SELECT ${columns} FROM model_versions WHERE model = $1 AND version_id = $2`,
@@ -74,8 +77,8 @@ export const storeVersion = async (
   // Training holds the model's lease, so no other process can take the same number.
   const { rows } = await tx.query<Version>(
     `INSERT INTO model_versions (model, number, version_id, area_id, artefact, declaration, as_of, snapshots, evaluation,
-       objections, run_id, trained_by, trained_at)
-     SELECT $1, coalesce(max(number), 0) + 1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12
+       objections, run_id, trained_by, trained_at, lacked_comparison)
+     SELECT $1, coalesce(max(number), 0) + 1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13
      FROM model_versions WHERE model = $1 RETURNING ${columns}`,
     [
       model,
@@ -90,9 +93,23 @@ export const storeVersion = async (
       runId,
       by,
       at,
+      lackedComparison,
     ],
   );
   return { version: rows[0] as Version, isNew: true };
+};
+
+/** How a version compared with the champion at its training. `objections` stand in for a comparison that was not stored. */
+export const readTrainingComparison = async (
+  db: Db,
+  { model, number }: Version,
+): Promise<{ isMissing: boolean; objections: Objection[] }> => {
+  const { rows } = await db.query<{ isMissing: boolean; objections: Objection[] }>(
+    `SELECT lacked_comparison AS "isMissing", comparison_objections AS objections
+     FROM model_versions WHERE model = $1 AND number = $2`,
+    [model, number],
+  );
+  return rows[0] ?? { isMissing: true, objections: [] };
 };
 
 /**
