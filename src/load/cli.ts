@@ -112,7 +112,7 @@ export const register: RegisterCommands = (program, context) => {
     .option('--constant <column=value>', 'add a column with this value; repeatable', assignment)
     .option(
       '--evolve',
-      'accept a file that lacks columns of the table, and widen the types of a table from 0.3.0',
+      'accept a file that lacks columns of the table, and widen types even if its recipe has evolve: false',
     )
     .option(
       '--max-quarantined <rows>',

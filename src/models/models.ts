@@ -193,9 +193,7 @@ export const versionsSchema = z
             approvalAmong: z
               .literal('applications')
               .optional()
-              .describe(
-                'Absent if the `approvalRate` of `cutOffs` counts only granted loans, as before release 0.10.',
-              ),
+              .describe('Absent if the `approvalRate` of `cutOffs` counts only granted loans.'),
             cutOffs: z.array(
               z.object({
                 score: z.int(),

@@ -4,7 +4,6 @@ import { ExpectedError } from './errors.ts';
 import { findHome } from './home-dir.ts';
 import { alertsTopic } from './settings/alerts.ts';
 import { archiveTopic } from './settings/archive.ts';
-import { compatibilityTopic } from './settings/compatibility.ts';
 import { connectionsTopic } from './settings/connections.ts';
 import { databaseTopic } from './settings/database.ts';
 import { documentsTopic } from './settings/documents.ts';
@@ -20,6 +19,7 @@ import { processTopic } from './settings/process.ts';
 import { recoveryTopic } from './settings/recovery.ts';
 import { regionTopic } from './settings/region.ts';
 import { reportsTopic } from './settings/reports.ts';
+import { retentionTopic } from './settings/retention.ts';
 import { secretsTopic } from './settings/secrets.ts';
 import { storageTopic } from './settings/storage.ts';
 import { streamsTopic } from './settings/streams.ts';
@@ -46,7 +46,7 @@ export const topics = [
   recoveryTopic,
   regionTopic,
   alertsTopic,
-  compatibilityTopic,
+  retentionTopic,
 ] as const;
 
 type Intersection<Union> = (Union extends unknown ? (member: Union) => void : never) extends (

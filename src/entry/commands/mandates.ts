@@ -24,7 +24,7 @@ export const register: RegisterCommands = (program, context) => {
     .option(...jsonOption)
     .addHelpText(
       'after',
-      '\nExamples:\n  lastro mandates check-upgrade --installed ../lastro-0.6.0/node_modules/lastro\n\nExit code 1 if something could not be checked. See docs/operations/upgrading.md.',
+      '\nExamples:\n  lastro mandates check-upgrade --installed ../production/node_modules/lastro\n\nExit code 1 if something could not be checked. See docs/operations/upgrading.md.',
     )
     .action(async (options) =>
       (await import('../order/check-upgrade-command.ts')).checkUpgradeCommand(context, options),

@@ -24,8 +24,8 @@ export const register: RegisterCommands = (program, context) => {
     .addHelpText(
       'after',
       `
-Every process upgrades the schema when it starts, unless MIGRATE_AT_START is false or DATABASE_URL names a database
-of release 0.1.0. In those cases, run the upgrade first, with a role that owns the tables. See docs/operations/upgrading.md.
+Every process upgrades the schema when it starts, unless MIGRATE_AT_START is false or it reports that the database
+needs an upgrade. In those cases, run the upgrade first, with a role that owns the tables. See docs/operations/upgrading.md.
 
 Examples:
   lastro schema status

@@ -138,7 +138,7 @@ export const aucComparisonSchema = z.object({
   loans: z
     .number()
     .optional()
-    .describe('The weighted number of loans compared; absent if compared before release 0.9.'),
+    .describe('The weighted number of loans compared. A stored comparison may lack it.'),
   defaults: z.number().optional(),
 });
 

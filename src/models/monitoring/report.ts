@@ -25,9 +25,7 @@ const alert = z.object({
   direction: z
     .enum(['above', 'below'])
     .optional()
-    .describe(
-      'Whether a rate is above or below what was expected. Absent in measurements before release 0.11.',
-    ),
+    .describe('Whether a rate is above or below what was expected. A stored measurement may lack it.'),
   escalated: z.boolean().optional().describe('True if a critical finding began as a warning.'),
   month: z.string(),
   pooledSince: z
@@ -60,7 +58,7 @@ const figures = z.object({
         .describe('Behind `expected` and `real`: the contracts that the version was not trained on.'),
     })
     .optional()
-    .describe('Unweighted numbers of rows. Absent in measurements before release 0.9.'),
+    .describe('Unweighted numbers of rows. A stored measurement may lack it.'),
   approvalRate: rate,
   conversion: rate.nullable(),
   amount: z.number().describe('Amount requested.'),
@@ -94,9 +92,7 @@ const monthFigures = z.object({
   ...figures.shape,
   modelApprovalRate: rate
     .optional()
-    .describe(
-      'The share of its applications that the version approves. Absent in measurements before release 0.11.',
-    ),
+    .describe('The share of its applications that the version approves. A stored measurement may lack it.'),
   unfinished: z.boolean().optional().describe('True while the month still gains applications or contracts.'),
   matured: z.boolean().optional().describe('True once the outcome window of all its contracts has ended.'),
   maturedPart: figures

@@ -144,27 +144,15 @@ export const messageHead = {
   id: z.string(),
   orderKey: z.string(),
   areaId: z.string(),
-  contractId: z
-    .string()
-    .nullable()
-    .optional()
-    .describe("The order's. Absent in messages of releases up to 0.3."),
+  contractId: z.string().nullable().optional().describe("The order's. A stored message may lack it."),
   metadata: z
     .record(z.string(), z.unknown())
     .optional()
-    .describe("The order's. Absent in messages of releases up to 0.3."),
-  power: z.string().optional().describe("The order's. Absent in messages of releases up to 0.4."),
-  amountCents: z
-    .int()
-    .nullable()
-    .optional()
-    .describe("The order's. Absent in messages of releases up to 0.4."),
-  state: orderStateSchema
-    .optional()
-    .describe("The order's, after this event. Absent in messages of releases up to 0.4."),
-  updatedAt: instant
-    .optional()
-    .describe('When the event was recorded. Absent in messages of releases up to 0.4.'),
+    .describe("The order's. A stored message may lack it."),
+  power: z.string().optional().describe("The order's. A stored message may lack it."),
+  amountCents: z.int().nullable().optional().describe("The order's. A stored message may lack it."),
+  state: orderStateSchema.optional().describe("The order's, after this event. A stored message may lack it."),
+  updatedAt: instant.optional().describe('When the event was recorded. A stored message may lack it.'),
 };
 const head = { ...messageHead, endedAt: instant };
 

@@ -266,8 +266,8 @@ export const orderPageSchema = z
 const decidedMessage = z.object({
   type: z.literal('envelope.quorum_decided'),
   ...messageHead,
-  platform: z.string().optional().describe('Absent in messages of releases up to 0.9.'),
-  signatureMethod: z.string().optional().describe('Absent in messages of releases up to 0.9.'),
+  platform: z.string().optional().describe('A stored message may lack it.'),
+  signatureMethod: z.string().optional().describe('A stored message may lack it.'),
   contract: z
     .object({ sha256: z.string(), length: z.int() })
     .optional()
@@ -276,7 +276,7 @@ const decidedMessage = z.object({
   signingState: z
     .enum(['awaiting_signatures', 'not_tracked'])
     .optional()
-    .describe('With a quorum. Absent in messages of releases up to 0.2.'),
+    .describe('With a quorum. A stored message may lack it.'),
   failureReason: failureReason.nullable(),
   reasons: quorumOutputSchema.shape.reasons,
   parties: z.array(

@@ -82,10 +82,7 @@ export const reportRequestSchema = z.strictObject({
         .enum(['America/Sao_Paulo', 'UTC'])
         .optional()
         .describe('CSV, JSON and NDJSON only: the offset of timestamps. Default: America/Sao_Paulo.'),
-      deskOrders: z
-        .boolean()
-        .optional()
-        .describe("false: leave out the desk's own orders, as release 0.1.0 did. Default: true."),
+      deskOrders: z.boolean().optional().describe("false: leave out the desk's own orders. Default: true."),
     })
     .default({}),
 });
