@@ -36,6 +36,7 @@ export const reconciliations: Store = {
 
   fill: async (old) => {
     await using lastro = inOwnHome(old);
+    await lastro.text('schema', 'upgrade');
     await placeHold(lastro, 1);
     await restoreBeforeHold(lastro, 2);
   },
