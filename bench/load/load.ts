@@ -12,8 +12,10 @@ import { bankCsv, portfolioCsv, respelledCsv } from './load-data.ts';
 // npm run bench -- load [--sizes 100,1000 --runs 1 --parts ordinary,clean,bank,key,upsert,dlt]
 // Whole processes are timed, from start to exit. dlt runs only for the first value of --sizes, and the upsert
 // only for the last.
+// To time the compiled package, run `npm run build` and pass --entry dist/src/entry/lastro.js.
 const { values } = parseArgs({
   options: {
+    entry: { type: 'string', default: join(import.meta.dirname, '../../src/entry/lastro.ts') },
     sizes: { type: 'string', default: '100,1000' },
     runs: { type: 'string', default: '1' },
     parts: { type: 'string', default: 'ordinary,clean,bank,key,upsert,dlt' },
@@ -43,7 +45,7 @@ const show = (name: string, { seconds, cpuSeconds, peakMb }: Measured, duckdb?: 
 };
 
 const run = (...args: string[]): Promise<Measured> =>
-  measure(process.execPath, [join(import.meta.dirname, '../../src/entry/lastro.ts'), ...args], { env });
+  measure(process.execPath, [values.entry, ...args], { env });
 
 const lastro = async (path: string, rows: number, ...options: string[]): Promise<Measured> => {
   const measured = await run('load', path, '--table', `bench.t${loads++}`, '--json', ...options);

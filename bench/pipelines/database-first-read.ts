@@ -14,6 +14,7 @@ import { checkout, type Measured, measure, median } from '../processes.ts';
 // The source tables have seven columns, and no index on the cursor column.
 // For the first size, also times `lastro load`, and dlt with ConnectorX writing an Iceberg table.
 // Whole processes are timed. --memory sets LAKE_MEMORY.
+// To time the compiled package, run `npm run build` and pass --entry dist/src/entry/lastro.js.
 const { values } = parseArgs({
   options: {
     sizes: { type: 'string', default: '1000000,10000000' },
@@ -21,6 +22,7 @@ const { values } = parseArgs({
     servers: { type: 'string', default: 'postgres,mariadb' },
     memory: { type: 'string' },
     runs: { type: 'string', default: '3' },
+    entry: { type: 'string', default: join(checkout, 'src/entry/lastro.ts') },
   },
 });
 const sizes = values.sizes.split(',').map(Number);
@@ -64,7 +66,7 @@ const env = {
   LAKE_MEMORY: values.memory,
   DATABASE_URL: Object.assign(new URL(postgres.url), { pathname: 'installation' }).href,
 };
-const entry = join(checkout, 'src/entry/lastro.ts');
+const { entry } = values;
 await measure(process.execPath, [entry, 'schema', 'upgrade'], { env });
 
 const lastro = ({ url }: Source, ...args: string[]): Promise<Measured> =>

@@ -32,6 +32,8 @@ export const openMatchingAhead = async (path: string, size: number): Promise<Mat
     maxThreads: threads,
     // Some flags of the parent process (an inspector, --input-type) make a thread exit.
     execArgv: [],
+    // Each decoded piece is garbage at once, and would otherwise fill 200 MB in each thread.
+    resourceLimits: { maxYoungGenerationSizeMb: 16 },
   });
   const stripes = new Map<number, Reading & { readonly results: Promise<Results> }>();
 
