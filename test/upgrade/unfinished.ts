@@ -253,10 +253,10 @@ export const upgradeUnfinishedWork = async (version: Version, folder: string): P
   );
   const s3 = stack.adopt(await startPlainS3(), ({ close }) => close());
   const sandboxAt = async (release: string, port: number): Promise<Lastro> => {
-    const sandbox = stack.use(
-      openLastro(release, { ...site, env: { ...site.env, LASTRO_SANDBOX_PORT: String(port) } }),
-    );
-    await sandbox.serve(['--port', port, '--home', join(folder, `sandbox-${port}`)], 'sandbox/main.ts');
+    const home = join(folder, `sandbox-${port}`);
+    const env = { ...site.env, LASTRO_SANDBOX_PORT: String(port), LASTRO_HOME: home };
+    const sandbox = stack.use(openLastro(release, { ...site, env }));
+    await sandbox.serve(['--port', port, '--home', home], 'sandbox/main.ts');
     return sandbox;
   };
   const [issuer, partners] = [
