@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { put } from '../driver.ts';
+import { releasesSince } from '../releases.ts';
 import type { Store } from './store.ts';
 
 const balancesByDay = `-- key: data
@@ -20,11 +21,14 @@ export const transforms: Store = {
     await text('transform', 'run');
   },
 
-  read: async ({ json }) => {
+  read: async ({ json }, _, version) => {
+    // The upgrade has a table that 0.9.0 or earlier built computed once more.
+    const expected = releasesSince('0.10.0').includes(version) ? 'current' : 'stale';
+
     const { tables } = await json('transform', 'list');
     assert.deepEqual(
       tables.filter(({ table }) => table === 'gold.saldos').map(({ state }) => state),
-      ['current'],
+      [expected],
     );
   },
 
