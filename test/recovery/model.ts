@@ -40,6 +40,8 @@ export type Model = {
   /** The requester of each acknowledged order, and the people who have asked to be erased with their orders. */
   readonly requesters: Map<string, string>;
   readonly askedToBeErased: Set<string>;
+  /** The data files of runs that were killed before their commit. No table lists them, so the backup may lack them. */
+  readonly uncommitted: Set<string>;
   /** When each step ran, by the database's clock, on which simulated day, and what was written before and after it. */
   readonly history: {
     readonly from: Date;
@@ -60,6 +62,7 @@ export const newModel = (): Model => ({
   written: [],
   requesters: new Map(),
   askedToBeErased: new Set(),
+  uncommitted: new Set(),
   history: [],
   day: 0,
   serial: 3,
@@ -186,11 +189,14 @@ const recover = async (
   possible: readonly (readonly string[])[],
 ): Promise<void> => {
   const { site } = world;
-  expect(await storedKeys(site)).toEqual(expect.arrayContaining(keysWhileDown));
+  const committed = (keys: string[]): string[] => keys.filter((key) => !model.uncommitted.has(key));
+  const restoredKeys = await storedKeys(site);
+  expect(restoredKeys).toEqual(expect.arrayContaining(committed(keysWhileDown)));
   if (isBehind) {
     await expect(maintain(site)).rejects.toThrow('older than the object store');
     expect(await site.attempt('archive', 'run')).toMatchObject({ exitCode: 1 });
-    expect(await storedKeys(site)).toEqual(keysWhileDown);
+    expect(await storedKeys(site)).toEqual(restoredKeys);
+    expect(committed(restoredKeys)).toEqual(committed(keysWhileDown));
   }
   // Expire the leases of interrupted runs instead of waiting 30 seconds.
   await site
@@ -232,10 +238,18 @@ export const steps: Record<string, readonly [number, Step]> = {
       const failpoint = (point: Failpoint): void => {
         if (point === killAt) throw new Error('killed');
       };
+      const keysBefore = new Set(await storedKeys(world.site));
       const run = withArchive(world.site.context(), (deps) =>
         archiveOrders({ ...deps, orderStore, failpoint }, deps.request),
       );
       await expect(run).rejects.toThrow('killed');
+
+      if (killAt === 'after-parquet') {
+        const written = new Set(await storedKeys(world.site)).difference(keysBefore);
+        for (const key of written.values().filter((each) => each.endsWith('.parquet'))) {
+          model.uncommitted.add(key);
+        }
+      }
     },
   ],
   pipeline: [

@@ -17,7 +17,7 @@ export const yearlyLimitCents = 100_000;
 
 /**
  * Returns a mandates file with the bank department (area) JUR01 and the test companies. `suspended` suspends
- * the director of the company Aurora.
+ * or reinstates the director of the company Aurora.
  */
 export const mandatesOf = ({ suspended = false, notify = false } = {}) => {
   const company = ({ cnpj, cpf }: Company, terms: object = {}) => ({
@@ -29,7 +29,7 @@ export const mandatesOf = ({ suspended = false, notify = false } = {}) => {
   return {
     areas: [{ id: 'JUR01', name: 'Jurídico', notify }],
     companies: [
-      company(companies.aurora, suspended ? { suspended } : {}),
+      company(companies.aurora, { suspended }),
       company(companies.limited, { limits: [{ per: 'year', upTo: '1000.00' }] }),
       company(companies.other),
     ],
