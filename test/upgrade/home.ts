@@ -7,7 +7,7 @@ import { type Lastro, newSite, openLastro } from './driver.ts';
 import { fillHome, type Kept, prepareStores } from './fill.ts';
 import { interruptUpgrade } from './interrupted.ts';
 import { checkout, installRelease, type Version } from './releases.ts';
-import { rewrittenSince } from './rewritten.ts';
+import { rewrittenSince, withoutRetiredJobs } from './rewritten.ts';
 import { countRows, losses, readDatabase, readLake } from './rows.ts';
 import { assertVerifies, saveSamples, signedFilesOf } from './signed-files.ts';
 import { type NamedStore, storesOf } from './stores/stores.ts';
@@ -19,7 +19,7 @@ export const upgradeWhole = async (
   check: Check,
 ): Promise<void> => {
   const lake = await readLake(old);
-  const database = await readDatabase(old.site);
+  const database = withoutRetiredJobs(await readDatabase(old.site));
 
   if (version === '0.1.0') {
     await check('the upgrade is killed at each of its steps', () => interruptUpgrade(current));

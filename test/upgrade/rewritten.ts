@@ -1,5 +1,6 @@
 // The tables and columns of the database that an upgrade rewrites or drops on purpose. Every other value must survive.
 import { isSince, type Version } from './releases.ts';
+import type { Tables } from './rows.ts';
 
 /** By the last release whose database is affected. */
 const rewritten: Partial<Record<Version, string[]>> = {
@@ -61,3 +62,14 @@ export const rewrittenSince = (version: Version): string[] => [
   ...queueSettings,
   ...Object.entries(rewritten).flatMap(([last, names]) => (isSince(last as Version, version) ? names : [])),
 ];
+
+/** The queues whose jobs an upgrade deletes. The scheduler of transforms builds every gold table that is out of date. */
+const retiredQueues: unknown[] = ['pipeline_gold', 'pipeline_gold_dead'];
+
+export const withoutRetiredJobs = (database: Tables): Tables =>
+  Object.fromEntries(
+    Object.entries(database).map(([table, rows]) => [
+      table,
+      table.startsWith('pgboss.job') ? rows.filter(({ name }) => !retiredQueues.includes(name)) : rows,
+    ]),
+  );

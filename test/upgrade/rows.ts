@@ -65,7 +65,7 @@ const lossesOf = (table: string, before: Row[], after: Row[], excused: string[])
 
   const changed = columns.filter((column) => lostIn([column]).length > 0);
   return [
-    `${table}: ${lost.length} of ${before.length} rows lost or changed, in ${changed.join(', ') || 'their pairing'}`,
+    `${table}: ${lost.length} of ${before.length} rows lost or changed, in ${changed.join(', ') || 'their pairing'}, such as ${lost[0]}`,
   ];
 };
 
