@@ -50,24 +50,33 @@ const read = (sql: string): Promise<string> =>
   });
 
 const succeed = async (...args: string[]): Promise<void> => {
-  expect(await site.attempt(...args), args.join(' ')).toMatchObject({ exitCode: 0 });
+  const { exitCode, error } = await site.attempt(...args);
+  expect({ exitCode, error }, args.join(' ')).toEqual({ exitCode: 0 });
 };
 
 type World = Random & {
   /** The tables that exist. Each has the columns `id`, `titular` and `nome`. */
   tables: string[];
+  /** Whether each source punctuates its documents. A load stores bare digits as numbers, and then refuses the others. */
+  punctuates: Map<string, boolean>;
   serial: number;
 };
 
-const people = (world: World): { id: number; titular: string; nome: string }[] => {
-  const spell = world.pick([String, dotted]);
+const isPunctuated = (world: World, source: string): boolean => {
+  const punctuates = world.punctuates.get(source) ?? world.pick([false, true]);
+  world.punctuates.set(source, punctuates);
+  return punctuates;
+};
+
+const people = (world: World, source: string): { id: number; titular: string; nome: string }[] => {
+  const spell = isPunctuated(world, source) ? dotted : String;
   return cpfs
     .slice(world.int(0, 3))
     .map((cpf) => ({ id: ++world.serial, titular: spell(cpf), nome: `Zuleica ${world.serial}` }));
 };
 
 const loadInto = async (world: World, table: string, ...flags: string[]): Promise<void> => {
-  const lines = people(world).map((person) => Object.values(person).join());
+  const lines = people(world, table).map((person) => Object.values(person).join());
   await site.load(table, ['id,titular,nome', ...lines], ...open, ...flags);
   if (!world.tables.includes(table)) world.tables.push(table);
 };
@@ -82,7 +91,7 @@ export default ({ definePipeline }) => definePipeline({
 
 const selections = [
   'id, titular, nome',
-  "id, replace(titular, '-', '') AS titular, upper(nome) AS nome",
+  "id, replace(titular::text, '-', '') AS titular, upper(nome::text) AS nome",
   "id, 'CPF ' || titular AS titular, nome",
   'id, nome AS titular, titular AS nome',
 ];
@@ -93,13 +102,15 @@ const steps: Record<string, (world: World) => Promise<void>> = {
   /** CPFs arrive in a column that had only CNPJs. */
   late: async (world) => {
     const table = `a.tarde${++world.serial}`;
-    await site.load(table, ['id,titular,nome', `0,${cnpjNumber(1)},Olaria Ltda`], ...open);
+    const bare = cnpjNumber(1);
+    const cnpj = isPunctuated(world, table) ? bare.replace(/(..)(...)(...)(....)/, '$1.$2.$3/$4-') : bare;
+    await site.load(table, ['id,titular,nome', `0,${cnpj},Olaria Ltda`], ...open);
     await loadInto(world, table);
   },
 
   pipeline: async (world) => {
     const name = `p${++world.serial}`;
-    await site.file(`pipelines/${name}.ts`, pipelineText(name, people(world)));
+    await site.file(`pipelines/${name}.ts`, pipelineText(name, people(world, name)));
     await succeed('pipeline', 'run', name);
     world.tables.push(`silver.${name}`, `gold.${name}`);
   },
@@ -146,7 +157,7 @@ it.each(seeds)(
     site.env['LASTRO_PIPELINES'] = join(site.folder, 'pipelines');
     site.env['LASTRO_CONNECTIONS'] = JSON.stringify({ databases: { bi: bi.connection } });
 
-    const world: World = { ...random(seed), tables: [], serial: 0 };
+    const world: World = { ...random(seed), tables: [], punctuates: new Map(), serial: 0 };
     const kinds = Object.keys(steps);
     const extra = Array.from({ length: times(2, 8) }, () => world.pick([...kinds, 'derive', 'derive']));
     const shuffled = [...kinds, ...extra]
