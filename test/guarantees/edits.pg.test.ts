@@ -110,9 +110,15 @@ const settle = async (lake: Installation, definitions: Definitions, fresh: State
     expect([rows, earlier[table]?.rows], table).toContainEqual(state[table]?.rows);
   }
 
+  // Only the first pass names a derived table that lost its definition, even if that pass fails.
+  const removals = notices.filter((notice) => /table drop/.test(notice) && !/lastro rename/.test(notice));
+  const settleAgain = async (next: Definitions): Promise<string[]> => [
+    ...new Set([...removals, ...(await settle(lake, next, fresh))]),
+  ];
+
   if (isMisspelt) {
     expect([...errors, ...notices].join()).toMatch(/zona.*did you mean \W*zone/i);
-    return settle(lake, speltRight(definitions), fresh);
+    return settleAgain(speltRight(definitions));
   }
 
   const renames = commandsIn(errors.join()).filter(([command]) => command === 'rename');
@@ -120,7 +126,7 @@ const settle = async (lake: Installation, definitions: Definitions, fresh: State
   for (const [, ...names] of new Map(renames.map((words) => [words.join(), words])).values()) {
     await lake.lastro('rename', ...names);
   }
-  return settle(lake, definitions, fresh);
+  return settleAgain(definitions);
 };
 
 type History = { readonly first: Definitions; readonly rounds: readonly (readonly Edit[])[] };
