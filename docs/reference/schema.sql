@@ -781,6 +781,7 @@ CREATE TABLE erasure_returns (
   first_at timestamp with time zone NOT NULL DEFAULT now(),
   last_at timestamp with time zone NOT NULL DEFAULT now(),
   deferrals jsonb NOT NULL DEFAULT '{}'::jsonb,
+  found_at timestamp with time zone,
   PRIMARY KEY (return_id),
   CHECK (outcome = ANY (ARRAY['left_out'::text, 'anonymised'::text, 'stored'::text, 'unchecked'::text]))
 );
@@ -1989,6 +1990,13 @@ CREATE TABLE schedule_passes (
   started_at timestamp with time zone NOT NULL,
   version text,
   PRIMARY KEY (queue, key)
+);
+
+-- src/platform: The links along which each lake table's stored rows were searched for erased people.
+CREATE TABLE screened_links (
+  links_hash text NOT NULL,
+  table_name text NOT NULL,
+  PRIMARY KEY (links_hash)
 );
 
 -- src/platform: Fingerprints of the secrets that all processes must share.

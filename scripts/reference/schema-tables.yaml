@@ -141,6 +141,7 @@ platform:
   erased_codes: Keyed hashes of erased people's customer codes.
   erased_records: Keyed hashes of erased records.
   erasure_returns: Counts of erased records that arrived again.
+  screened_links: The links along which each lake table's stored rows were searched for erased people.
   former_codes: The owners of customer codes whose rows have left the lake.
   installation_parts: The roles and parts that this installation has used.
   interval_history: Every change of a ledger interval's state.

@@ -296,6 +296,7 @@ export { keyOf as declaredKeyOf } from './privacy/erasure/returns/identity.ts';
 export { screenPartialRows } from './privacy/erasure/returns/partial-rows.ts';
 export { screenEvents, screenRejectedEvents, screenResponse } from './privacy/erasure/returns/raw.ts';
 export { type ScreenedRows, screenRows } from './privacy/erasure/returns/rows.ts';
+export { screenStoredRows } from './privacy/erasure/returns/stored-rows.ts';
 export {
   erasureAdvice,
   requireOnePersonEach,

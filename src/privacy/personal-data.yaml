@@ -21,6 +21,7 @@
     erased_records: { plain: batch_id suppression_id place treatment hashes hashed_in }
     erasure_returns: { plain: return_id suppression_id place outcome deferrals }
     erased_codes: { plain: code_id suppression_id target hash ownership }
+    screened_links: { plain: links_hash table_name }
     open_codes: { kept: code, plain: owner_id target }
     former_codes: { plain: owner_hash hash target }
     former_code_searches: { plain: table_uuid rules_hash snapshots }

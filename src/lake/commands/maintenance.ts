@@ -26,6 +26,7 @@ import { maintainTables } from '../maintenance/maintain.ts';
 import { relocateTable } from '../maintenance/relocate.ts';
 import { transformOwner } from '../model-registry/model.ts';
 import { refreshReaders } from '../model-registry/stale-readers.ts';
+import { screenChangedLinks } from '../privacy/links/screened-links.ts';
 import { openCommandLake, withTable } from './dependencies.ts';
 import { compactionObstacleNotice, maintenanceSkippedNotice } from './notices.ts';
 import { rollBackTable } from './rollback.ts';
@@ -204,11 +205,11 @@ const maintain = async (
   const lake = await commandLake.lake();
   await using opened = new AsyncDisposableStack();
   const subject = maintenanceRun.subject(parsed.data);
-  const { runId, done, errors } = await runUnderLease(
+  const { runId, done, errors, erased } = await runUnderLease(
     { ...lake, pool, signal: context.signal },
     { kind: maintenanceRun.name, subject, source: lake.warehouse, input: parsed.data },
     async ({ runId, fence, signal, progress, note }) => {
-      const done = await maintainTables(lake, {
+      const maintained = await maintainTables(lake, {
         signal,
         // The DuckDB session and file cache are opened lazily, for the first table that needs compaction.
         rewriteDeps: openOnce(async () => ({
@@ -224,9 +225,15 @@ const maintain = async (
         },
       });
 
+      const screened = name === undefined ? await screenChangedLinks(lake, pool, signal) : undefined;
+      const done = maintained.map((each) => {
+        const error = each.error ?? screened?.errors.get(each.table);
+        return error === undefined ? each : { ...each, error };
+      });
+
       const errors = done.flatMap(({ table, error }) => (error === undefined ? [] : `${table}: ${error}`));
       await markIncomplete(pool, runId, errors);
-      return { runId, done, errors };
+      return { runId, done, errors, erased: screened?.notices ?? [] };
     },
   );
 
@@ -239,14 +246,15 @@ const maintain = async (
     joinedFiles: total(({ joinedFiles }) => joinedFiles),
   };
 
-  const notices = done.flatMap(({ skipped }) =>
+  const skips = done.flatMap(({ skipped }) =>
     skipped === undefined ? [] : maintenanceSkippedNotice({ skipped }),
   );
+  const notices = [...skips, ...erased];
   const forPass = notices.length > 0 ? { notices: noticeTexts(notices) } : {};
   const failure = `maintenance failed for ${errors.length} of ${plainCount(done.length, 'table')}: ${errors.join('; ')}`;
   return {
     result: done.map((fields) => ({ runId, fields, error: fields.error, forPass })),
-    text: lines.join('\n') || 'no tables',
+    text: [...lines, ...noticeTexts(erased)].join('\n') || 'no tables',
     summary: Object.values(totals).some((count) => count > 0) ? [maintenanceText(totals)] : [],
     failure: errors.length > 0 ? new ExpectedError(failure, 1) : undefined,
   };

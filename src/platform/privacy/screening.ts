@@ -81,8 +81,11 @@ export type Screening = ErasedPeople & {
   readonly notices: () => Notice[];
   /** The references under which records were left out or anonymised. */
   readonly appliedReferences: () => string[];
-  /** Stores the counts for the officer, and returns the notices. `place` is the write's target. */
-  readonly record: (tx: Db, place: string) => Promise<Notice[]>;
+  /**
+   * Stores the counts for the officer, and returns the notices. `place` is the write's target. With `isTotal`, the
+   * counts are of all its stored records, which an earlier count may include already.
+   */
+  readonly record: (tx: Db, place: string, options?: { isTotal: boolean }) => Promise<Notice[]>;
 };
 
 type Tally = Request &
@@ -267,20 +270,23 @@ const noticesOf = (tallies: Iterable<Tally>, unreadable: readonly Request[]): No
   return [...notices, ...missingKeyNotices(unreadable)];
 };
 
-const storeTallies = async (tx: Db, tallies: readonly Tally[]): Promise<void> => {
+const storeTallies = async (tx: Db, tallies: readonly Tally[], isTotal: boolean): Promise<void> => {
   if (tallies.length === 0) return;
 
-  // The order keeps two writers from deadlocking.
+  // The order keeps two writers from deadlocking. A deferral silences the alert, so in a total it must cover every record.
   await tx.query(
-    `INSERT INTO erasure_returns AS t (return_id, suppression_id, place, outcome, records, deferrals)
+    `INSERT INTO erasure_returns AS t (return_id, suppression_id, place, outcome, records, deferrals, found_at)
      SELECT concat_ws(' ', id, outcome, place), id, place, outcome, sum(records),
-       coalesce(jsonb_object_agg("deferredBy", clock_timestamp()) FILTER (WHERE "deferredBy" IS NOT NULL), '{}')
+       CASE WHEN $2 AND bool_or("deferredBy" IS NULL) THEN '{}'
+         ELSE coalesce(jsonb_object_agg("deferredBy", clock_timestamp()) FILTER (WHERE "deferredBy" IS NOT NULL), '{}') END,
+       CASE WHEN $2 AND bool_or("deferredBy" IS NULL) THEN now() END
      FROM json_to_recordset($1) AS r (id text, place text, outcome text, records bigint, "deferredBy" text)
      GROUP BY id, place, outcome ORDER BY 1
-     ON CONFLICT (return_id) DO UPDATE SET records = t.records + excluded.records, last_at = excluded.last_at,
-       deferrals = t.deferrals || excluded.deferrals
+     ON CONFLICT (return_id) DO UPDATE SET last_at = excluded.last_at, deferrals = t.deferrals || excluded.deferrals,
+       records = CASE WHEN $2 THEN greatest(t.records, excluded.records) ELSE t.records + excluded.records END,
+       found_at = greatest(t.found_at, CASE WHEN excluded.records > t.records THEN excluded.found_at END)
      WHERE excluded.records > 0 OR t.last_at < excluded.last_at - interval '1 day'`,
-    [JSON.stringify(tallies)],
+    [JSON.stringify(tallies), isTotal],
   );
 };
 
@@ -341,7 +347,7 @@ export const openScreening = async (deps: SuppressionDeps | undefined): Promise<
     notices: () => [...noticesOf(tallies.values(), people.unreadable), ...distinctNotices(codeNotices)],
     appliedReferences: () =>
       referencesOf([...tallies.values()].filter(({ outcome }) => outcome !== 'stored')),
-    record: async (tx, place) => {
+    record: async (tx, place, { isTotal } = { isTotal: false }) => {
       if (!deps) return [];
 
       const { rows: begunSince } = await tx.query<Request>(
@@ -359,7 +365,7 @@ export const openScreening = async (deps: SuppressionDeps | undefined): Promise<
 
       for (const [suppression, code] of codes)
         await rememberCodes(tx, suppression, [code], { wasErased: false });
-      await storeTallies(tx, [...all, ...people.unreadable.map(unchecked)]);
+      await storeTallies(tx, [...all, ...people.unreadable.map(unchecked)], isTotal);
       return [...noticesOf(all, people.unreadable), ...distinctNotices(codeNotices)];
     },
   };

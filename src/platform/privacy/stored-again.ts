@@ -5,7 +5,7 @@ import { type GaugeDeps, queriedGauge } from '../postgres/queried-gauge.ts';
 
 /**
  * SQL for the places that stored a person after their latest erasure. It leaves out a place where that erasure kept
- * them, and rows that a legal hold or a retention period made it store.
+ * them, and rows that a legal hold or a retention period made it store, unless a new link has led to other rows there.
  */
 export const storedAgainSql = `
   SELECT s.reference, s.person_ids, s.ended_at, s.unblocked_at, e.place, e.last_at
@@ -14,10 +14,10 @@ export const storedAgainSql = `
       SELECT erased_at, outcome->'kept' AS kept FROM erasure_receipts r WHERE r.person_ids && s.person_ids
       ORDER BY erased_at DESC LIMIT 1) latest ON true
   WHERE e.outcome = 'stored' AND e.last_at > coalesce(latest.erased_at, s.started_at)
-    AND NOT EXISTS (
+    AND (e.found_at > coalesce(latest.erased_at, s.started_at) OR (NOT EXISTS (
       SELECT FROM jsonb_to_recordset(latest.kept) AS kept (place text, id text)
       WHERE e.place = CASE kept.place WHEN 'lake' THEN kept.id ELSE kept.place END)
-    AND NOT EXISTS (SELECT FROM jsonb_each_text(e.deferrals) d WHERE d.value::timestamptz >= e.last_at)`;
+      AND NOT EXISTS (SELECT FROM jsonb_each_text(e.deferrals) d WHERE d.value::timestamptz >= e.last_at)))`;
 
 /** `place` is a lake table, or `mandates`. */
 export type StoredAgain = { readonly place: string; readonly lastAt: string };

@@ -152,6 +152,7 @@ back:
   - job_outcomes
   - kept_out_windows
   - schedule_passes
+  - screened_links
   - selos_auditoria
   - sql_model_files
   - sql_model_stale

@@ -28,6 +28,7 @@ import { addressKeys, findPossibleRows } from '../links/possible-rows.ts';
 import { resolveCodes } from '../links/resolve.ts';
 import { withLinkedPeriods } from '../links/retained-codes.ts';
 import type { Route } from '../links/retention-routes.ts';
+import { noteErasureLinks } from '../links/screened-links.ts';
 import { type AwaitedTables, findAwaitedTables } from '../links/unreadable-links.ts';
 import { findCautions } from './cautions.ts';
 import type { LakeDeps, LakeErasure, LakeRemainder, LakeRequest } from './contract.ts';
@@ -237,6 +238,7 @@ export const eraseFromLake = async (
       { treatment: 'anonymise', identities: [], keys, isVersion: true },
     ]);
   }
+  if (!request.dryRun) await noteErasureLinks(deps.pool, graph, people, person);
 
   const isNameOf = await readNameTest(deps.pool, people.keys);
   registerWithoutParties(deps.session.connection, isNameOf);
