@@ -250,6 +250,42 @@ describe('totals of groups that have no label', () => {
     },
   );
 
+  it.each([
+    [
+      'the entries of a journal',
+      'conta;valor;natureza\nCaixa;350,23;D\nEmpréstimos;120,11;C\nJuros;230,12;C\nCaixa;715,26;D\nEmpréstimos;310,25;C\nJuros;405,01;C',
+    ],
+    [
+      "a statement in which a redemption covers each day's debits",
+      'histórico;tipo;valor\nPix;Débito;120,11\nBoleto;Débito;230,12\nResgate automático;Crédito;350,23',
+    ],
+    ['two instalments paid at once', 'mês;pago\njan;1.234,57\nfev;1.234,57\nabr;2.469,14'],
+    [
+      'multiples of one price',
+      'cliente;valor\nAna;149,99\nBia;299,98\nCaio;449,97\nDavi;149,99\nEva;149,99\nIara;299,98\nNilo;149,99',
+    ],
+    [
+      'customers named Total',
+      'cliente;saldo\nTotal Energies;120,11\nAna;230,12\nTotal Express;77,45\nTotal Pass;9,90',
+    ],
+  ])('%s are data, also with --skip-totals', async (_, text) => {
+    expect((await read(`${text}\n`)).notes).not.toContain('sum of the rows');
+    expect((await read(`${text}\n`, { skipTotals: true })).rows).toHaveLength(text.split('\n').length - 1);
+  });
+
+  it('a trial balance has totals, although it marks debits and credits', async () => {
+    const text =
+      'conta;saldo;dc\nAtivo;350,23;D\nCaixa;120,11;D\nTítulos;230,12;D\nPassivo;715,26;C\nDepósitos;310,25;C\nLetras;405,01;C\n';
+    expect((await read(text)).notes).toContain('lines 2, 5 were read as data');
+  });
+
+  it("--skip-totals skips each of a statement's daily balances", async () => {
+    const text =
+      'lançamento;valor\nPix;1.120,11\nBoleto;-230,12\nSaldo do dia;889,99\nTED;310,25\nTarifa;-5,01\nSaldo do dia;1.195,23\n';
+    const { rows } = await read(text, { skipTotals: true });
+    expect(rows.map((row) => row.split('|')[0])).toEqual(['Pix', 'Boleto', 'TED', 'Tarifa']);
+  });
+
   it('one row that equals the sum of its neighbours is a coincidence', async () => {
     const text = `Local;Saldo\n${[...south, 'RS;350,23', ...north].join('\n')}\n`;
     expect((await read(text)).notes).toBe('');

@@ -17,6 +17,35 @@ const minDigits = 5;
 const isDistinctive = (cents: number): boolean =>
   String(Math.abs(cents)).replace(/0+$/, '').length >= minDigits;
 
+/** A row's amount in one column, and whether the row is marked as a debit or a credit. */
+type Entry = { readonly line: number; readonly cents: number; readonly side: Side };
+
+type Side = 'debit' | 'credit' | undefined;
+
+const sideOf = ({ cells }: Row): Side => {
+  const has = (mark: RegExp): boolean => cells.some((cell) => typeof cell === 'string' && mark.test(cell));
+  if (has(/^(d|d[eé]b(ito?)?|sa[ií]da)$/i)) {
+    return 'debit';
+  }
+  return has(/^(c|cr[eé]d(ito?)?|entrada)$/i) ? 'credit' : undefined;
+};
+
+const greatestDivisor = (one: number, other: number): number =>
+  other ? greatestDivisor(other, one % other) : Math.abs(one);
+
+/** Amounts that are small multiples of one price or instalment often add up to each other. */
+const minMultiple = 100;
+
+/** Whether a sum has another explanation than being a total: it counts one price, or it balances the other side's entries. */
+const isExplained = (entries: readonly Entry[], { from, at }: Group): boolean => {
+  const { cents = 0, side } = entries[at] ?? {};
+  const members = entries.slice(from, at).filter((member) => member.cents !== 0);
+
+  const unit = members.reduce((divisor, member) => greatestDivisor(divisor, member.cents), 0);
+  const isCounterEntry = side !== undefined && members.every((member) => member.side && member.side !== side);
+  return isCounterEntry || Math.abs(cents) < minMultiple * unit;
+};
+
 /** Finds the values that are the sum of two or more values just before them. A group's total counts in no other sum. */
 const closingGroups = (values: readonly number[]): Group[] => {
   const groups: Group[] = [];
@@ -34,16 +63,24 @@ const closingGroups = (values: readonly number[]): Group[] => {
     }
   }
 
-  // A single match is a coincidence, unless it covers the whole table.
+  // A single match is a coincidence, unless it covers the whole table. Running totals then lead up to it.
+  const isTableSummed = groups.some(({ from, at }) => from === 0 && at === values.length - 1);
   return groups.filter(
     ({ from, at }) =>
-      (from === 0 && at === values.length - 1) ||
-      groups.some((other) => other.from === at + 1 || other.at === from - 1),
+      (from === 0 && isTableSummed) || groups.some((other) => other.from === at + 1 || other.at === from - 1),
   );
+};
+
+/** The lines of the totals that follow their members. */
+const closingLines = (entries: readonly Entry[]): number[] => {
+  const groups = closingGroups(entries.map(({ cents }) => cents));
+  const areExplained = groups.every((group) => isExplained(entries, group));
+  return areExplained ? [] : groups.flatMap(({ at }) => entries[at]?.line ?? []);
 };
 
 /** Finds the totals of groups, above or below their members, in the column that shows most of them. */
 export const findGroupTotals = (header: readonly string[], rows: readonly Row[]): GroupTotals | undefined => {
+  const sides = rows.map(sideOf);
   const candidates = header.flatMap((title, column) => {
     const readings = rows.map(({ cells: { [column]: cell }, problem }) =>
       problem ? undefined : readingsOf(typeof cell === 'string' ? withoutFootnote(cell) : cell),
@@ -51,13 +88,14 @@ export const findGroupTotals = (header: readonly string[], rows: readonly Row[])
     if (!readings.some(Boolean)) return [];
 
     return [0, 1].flatMap((mark) => {
-      const cents = readings.map((reading) => Math.round(100 * Number(reading?.[mark] ?? 0)));
-      const below = closingGroups(cents).map(({ at }) => at);
-      const above = closingGroups(cents.toReversed()).map(({ at }) => rows.length - 1 - at);
-      return [below, above.toReversed()].map((found) => ({
-        column: title || `column_${column + 1}`,
-        lines: found.flatMap((at) => rows[at]?.line ?? []),
+      const entries = rows.map(({ line }, at) => ({
+        line,
+        cents: Math.round(100 * Number(readings[at]?.[mark] ?? 0)),
+        side: sides[at],
       }));
+      const below = closingLines(entries);
+      const above = closingLines(entries.toReversed()).toReversed();
+      return [below, above].map((lines) => ({ column: title || `column_${column + 1}`, lines }));
     });
   });
 
