@@ -47,6 +47,8 @@ export const sizeNames =
 
 export const hasMoreNames = /^(hasmore|hasnext(page)?|temmais|temproximapagina)$/;
 
+const lastPageNames = /^((is)?last(page)?|endofstream)$/;
+
 /** Zendesk's exports link to a next page even from their last, which only this flag tells apart. */
 export const endOfStream = 'end_of_stream';
 
@@ -55,7 +57,11 @@ export const isMoreFlag = ({ name, value }: Member): boolean =>
   value === true
     ? isNamed(name, hasMoreNames) ||
       isNamed(name, /^(exceededtransferlimit|(is)?truncated|(has)?more(results|records|items|data)?)$/)
-    : value === false && isNamed(name, /^((is)?last(page)?|endofstream)$/);
+    : value === false && isNamed(name, lastPageNames);
+
+/** Whether a member says that no page follows. */
+export const isLastFlag = ({ name, value }: Member): boolean =>
+  typeof value === 'boolean' && isNamed(name, value ? lastPageNames : hasMoreNames);
 
 /** Response headers that may hold the next page's cursor. */
 export const cursorHeaders = /(^|-)(next-?(page|(page-?)?token)|(next-?)?cursor|continuation(-?token)?)$/;

@@ -113,6 +113,24 @@ describe('a server that caps pages at 100 records', () => {
     }
   });
 
+  it.each([
+    [{ totalPaginas: 1 }, {}, true],
+    [{ meta: { last_page: 1 } }, {}, true],
+    [{ last: true }, {}, true],
+    [{ has_more: false }, {}, true],
+    [{}, { 'x-total-count': '20' }, true],
+    [{}, { 'x-total-pages': '1' }, true],
+    [{}, { 'x-total-count': '704' }, false],
+    [{ count: 20 }, {}, false],
+  ])(
+    'a repeated page of 20 records with %j and the headers %j is the whole list: %s',
+    async (envelope, headers, isAll) => {
+      const response = jsonResponse({ ...envelope, data: ids(20) });
+      api = () => ({ ...response, headers: { ...response.headers, ...headers } });
+      expect(await run(make(pages))).toMatchObject(isAll ? { report: { added: 20 } } : { state: 'failed' });
+    },
+  );
+
   it('pagination fails if a page smaller than requested is followed by an HTTP error, or if the server repeats a full page', async () => {
     api = ({ url }) => (at(url) > 1 ? jsonResponse({}, 400) : jsonResponse({ data: page(1) }));
     expect(await run(make(pages))).toMatchObject(failure('declare emptyOn'));

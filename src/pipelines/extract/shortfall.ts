@@ -5,6 +5,7 @@
 import { counted } from '../../shared/wording/counted.ts';
 import type { Pagination } from '../definition/declaration.ts';
 import {
+  isLastFlag,
   isMoreFlag,
   isNamed,
   type Member,
@@ -13,6 +14,7 @@ import {
   recordCountNames,
   sizeNames,
 } from './envelope.ts';
+import type { Page } from './more-pages.ts';
 import type { ParsedResponse } from './response.ts';
 
 /** The counts that a list's pages have stated, by path. Null for one that changed between pages, and so proves nothing. */
@@ -68,16 +70,25 @@ const plainTotal = (page: ParsedResponse, pagination: Pagination | undefined): [
     .filter(([, total]) => isFull || (isRound && total > records.length && !isSumOf(records, total)));
 };
 
-/** Whether a page may be an API's default one: its size is round, and it states no larger size and no equal total. */
-export const mayBeDefaultPage = (page: ParsedResponse): boolean => {
+/** Whether a page may be an API's default one: its size is round, and nothing in the response says that it is the only page. */
+export const mayBeDefaultPage = (page: Page): boolean => {
   const count = page.records.length;
   const showsEnd = ({ name, value }: Member): boolean => {
     const stated = wholeNumber(value) ?? 0;
+    if (isNamed(name, pageCountNames)) {
+      return stated === 1;
+    }
     const isTotal = isNamed(name, recordCountNames) || isNamed(name, /^total$/);
     return isTotal ? stated === count : isNamed(name, sizeNames) && stated > count;
   };
 
-  return isRoundCount(count) && !envelopeOf(page).some(showsEnd);
+  const inHeaders = Object.entries(page.headers).map(([path, value]) => ({
+    path,
+    name: path.replace(/^x-/, ''),
+    value,
+  }));
+  const members = [...envelopeOf(page), ...inHeaders];
+  return isRoundCount(count) && !members.some(showsEnd) && !members.some(isLastFlag);
 };
 
 export type ListRead = {
