@@ -1,7 +1,6 @@
 import type { Pool } from 'pg';
 import { commit, type Lake } from '../../lake/lake.ts';
 import { widenHeapRoom } from '../../platform/heap-room.ts';
-import { freeBytes } from '../../platform/io/free-bytes.ts';
 import { keptOutWindows } from '../../platform/ledger/kept-out.ts';
 import type { Fence } from '../../platform/ledger/leases.ts';
 import type { Window } from '../../platform/ledger/ledger.ts';
@@ -13,7 +12,6 @@ import { type NoticeText, noticeTexts } from '../../shared/notice.ts';
 import type { CustomSource, HttpSource, Pipeline, SourcePage } from '../definition/declaration.ts';
 import { type FetchedAs, fetchedAs } from '../definition/fetched-as.ts';
 import { requestBody } from '../definition/http-requests.ts';
-import { privateReaders } from '../definition/private-readers.ts';
 import {
   type CadenceName,
   cadencesOf,
@@ -307,9 +305,9 @@ const openBatch = (deps: CaptureDeps, { pipeline, fence, runId }: CaptureRequest
     });
     flushes++;
 
-    const { source } = pipeline;
-    if (source.kind === 'custom' && privateReaders.has(source.read))
-      for (const { capture } of fetched) freeBytes(capture.body);
+    for (const { capture } of fetched) {
+      capture.release?.();
+    }
   };
   let committing: Promise<void> = Promise.resolve();
   let captures: PositionedCapture[] = [];

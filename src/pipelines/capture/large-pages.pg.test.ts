@@ -3,9 +3,9 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type PipelineFixture, pipelineFixture } from '../../../test/services/builders/pipelines.ts';
 import { type TestDatabase, testDatabase } from '../../../test/services/servers/postgres.ts';
 import { compactTable } from '../../lake/lake.ts';
+import { freeBytes } from '../../platform/io/free-bytes.ts';
 import { definePipeline } from '../define.ts';
 import type { CustomSource } from '../definition/declaration.ts';
-import { privateReaders } from '../definition/private-readers.ts';
 import { withSession } from '../session.ts';
 
 let database: TestDatabase;
@@ -22,15 +22,16 @@ afterAll(async () => {
 
 it.each([
   ['stay with a source that may use them again', 'guardadas', false],
-  ["of Lastro's own source are freed", 'liberadas', true],
-])('large bodies %s, and are read whole from bronze, also once compacted', async (_, name, isPrivate) => {
+  ['are freed by a source that releases them', 'liberadas', true],
+])('large bodies %s, and are read whole from bronze, also once compacted', async (_, name, isReleased) => {
   const notes = Array.from({ length: 12 }, (_, id) => `nota ${id} é longa\n`.repeat(50_000));
   const bodies = notes.map((nota, id) => Buffer.from(JSON.stringify([{ id, nota }])));
   const read: CustomSource['read'] = async ({ next }) => {
     const page = Number(next);
-    return { body: bodies[page] as Buffer, address: 'test', next: bodies[page + 1] ? `${page + 1}` : null };
+    const body = bodies[page] as Buffer;
+    const release = isReleased ? () => freeBytes(body) : undefined;
+    return { body, release, address: 'test', next: bodies[page + 1] ? `${page + 1}` : null };
   };
-  if (isPrivate) privateReaders.add(read);
 
   const withColumn = (column: string) =>
     definePipeline({
@@ -45,7 +46,7 @@ it.each([
 
   await fixture.run(withColumn('nota'));
   expect(await stored('nota')).toEqual(notes.map(() => true));
-  expect(bodies.map(({ length }) => length === 0)).toEqual(bodies.map(() => isPrivate));
+  expect(bodies.map(({ length }) => length === 0)).toEqual(bodies.map(() => isReleased));
 
   const compacted = await withSession(fixture.deps, (session) =>
     compactTable({ ...fixture.deps, session }, `bronze.${name}`),

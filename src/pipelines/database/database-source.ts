@@ -2,10 +2,10 @@ import { z } from 'zod';
 import type { SourceColumn } from '../../platform/databases/relation.ts';
 import { isSourceZone, sourceZoneExpected } from '../../platform/databases/zone.ts';
 import { ExpectedError } from '../../platform/errors.ts';
+import { freeBytes } from '../../platform/io/free-bytes.ts';
 import type { Effects } from '../../shared/edit-effect.ts';
 import { noticeText } from '../../shared/notice.ts';
 import type { CustomSource, SourcePage } from '../definition/declaration.ts';
-import { privateReaders } from '../definition/private-readers.ts';
 import { beginSnapshot, snapshotIn } from './first-read.ts';
 import { databaseSettings } from './request-settings.ts';
 import { columnChanges, silverType, tableLayout } from './source-columns.ts';
@@ -100,6 +100,7 @@ const readPage = async (
   const records = needsSample ? parseRecords(json) : [];
   return {
     body: json,
+    release: () => freeBytes(json),
     address: table.address,
     layout: tableLayout(table),
     next: next && JSON.stringify({ after: next, start } satisfies Position),
@@ -189,7 +190,6 @@ export const tableSource = (stated: DatabaseSourceOptions): CustomSource => {
 
   const readChanges: CustomSource['read'] = (request) =>
     request.next === null ? readFirstPage(request) : readTable(request);
-  privateReaders.add(readTable).add(readChanges);
 
   const whole: CustomSource = {
     kind: 'custom',

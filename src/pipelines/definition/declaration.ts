@@ -87,6 +87,8 @@ export type SourcePage = {
    * The page as UTF-8 JSON: a list of records, or an object with that list at the source's `records` path.
    */
   readonly body: Uint8Array;
+  /** Called once the body is in bronze, and may free it. A source that keeps the body of another's page leaves this out. */
+  readonly release?: () => void;
   /** Where the page was read from, for display. It must not contain secrets. */
   readonly address: string;
   /** Cursor of the next page, stored between runs. Null on the last page. */

@@ -50,6 +50,8 @@ export type Capture = {
   readonly status: number | null;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: Uint8Array;
+  /** Tells the source that its body is in bronze. */
+  readonly release?: (() => void) | undefined;
   readonly bodyHash: string;
   readonly requestHash: string;
   readonly page: number;
@@ -424,6 +426,7 @@ const readCustom = async (
     const records = countRecords(given.body, source.records);
     const capture = captureOf(given.body, {
       address: given.address,
+      release: given.release,
       records,
       watermark: given.watermark ?? null,
       ...(given.takenAt && { fetchedAt: given.takenAt }),
