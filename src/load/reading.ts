@@ -169,7 +169,7 @@ export const selectFiles = async (
   if (fresh.length > 0) requireMode(request, target.memory);
   if (modeOf(request) === 'append' && !request.force) await refuseSuccessors(work, recipe, { files, fresh });
   if (replacement) refuseMovedCorrections(work, recipe, { files, fresh }, replacement.columns);
-  if (!request.force) refuseCorrectedCopies(work, fresh);
+  if (!request.force) refuseCorrectedCopies(work, recipe, fresh);
 
   const checkUnchanged = async (): Promise<void> => {
     for (const { name, path, version } of fresh)

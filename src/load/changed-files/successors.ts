@@ -183,12 +183,25 @@ const correctedWord = /[ _.-](corrigid[oa]s?|retificad[oa]s?|corrected)(?=\.[^/]
  * @param fresh the files that the load would read
  * @throws ExpectedError unless the table's answer is that such files are new deliveries
  */
-export const refuseCorrectedCopies = ({ request, target }: Work, fresh: readonly SourceFile[]): void => {
-  if (request.key || request.changedFiles === 'delivery') {
+export const refuseCorrectedCopies = (
+  { request, target }: Work,
+  recipe: Recipe,
+  fresh: readonly SourceFile[],
+): void => {
+  const [first] = fresh;
+  if (!first || request.key || request.changedFiles === 'delivery') {
     return;
   }
 
-  const loaded = modeOf(request) === 'append' ? target.loaded.map(({ name }) => name) : [];
+  // A file that was loaded with other constants, such as another day, has other rows.
+  const constants = Object.entries(fileValues(recipe, first)).filter(
+    ([column]) => columnIn(recipe, column)?.from === 'constant',
+  );
+  const mayHaveSameRows = ({ values }: LoadedFile): boolean =>
+    constants.every(([column, value]) => values?.[column] === undefined || values[column] === value);
+
+  const earlier = modeOf(request) === 'append' ? target.loaded.filter(mayHaveSameRows) : [];
+  const loaded = earlier.map(({ name }) => name);
   const arriving = new Set(fresh.map(({ name }) => recordedName(name)));
   const versions = Map.groupBy(new Set([...loaded, ...arriving]), (path) =>
     inUnmarkedFolders(path.replace(correctedWord, '')),

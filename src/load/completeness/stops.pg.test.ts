@@ -235,6 +235,23 @@ it.each([
   expect(await feed.amounts()).toEqual([2]);
 });
 
+it("a corrected file is no copy of another day's file, if a constant gives the day", async () => {
+  const feed = feedOf('copy_constant');
+  const deliver = async (file: string, day: number): Promise<void> => {
+    await feed.put(file, csv(day));
+    await feed.load('--constant', `dia=2026-03-0${day}`, '--append');
+    await feed.remove(file);
+  };
+
+  await deliver('vendas.csv', 1);
+  await deliver('vendas_corrigido.csv', 2);
+  await deliver('vendas.csv', 3);
+  expect(await feed.amounts()).toEqual([1, 2, 3]);
+
+  await feed.put('vendas_corrigido.csv', csv(4));
+  await feed.stop(/named like a correction/, '--constant', 'dia=2026-03-03', '--append');
+});
+
 it('files of one name in sibling folders are all appended', async () => {
   const feed = feedOf('siblings', '**/*.csv');
   const paths = [
