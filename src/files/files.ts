@@ -39,6 +39,7 @@ export { isPartitionFolder, partitionsOf } from './staging/partitions.ts';
 export { noteJsonRecords, stageAsUtf8, stageForQuery } from './staging/query-files.ts';
 export { linesPerFile, type StageRowsOptions, stageRows, stageTogether } from './staging/staged-rows.ts';
 export { commonType, isNarrowerType } from './staging/unify.ts';
+export { cutToMicrosecondsNotice } from './tables/column-notices.ts';
 export {
   type Column,
   type ColumnOptions,

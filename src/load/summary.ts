@@ -2,6 +2,7 @@ import {
   type Assumptions,
   conventionText,
   isRoutineColumn,
+  notesText,
   type WordedAssumptions,
   worded,
 } from '../files/files.ts';
@@ -101,8 +102,7 @@ export const fileSummary = (
   rows: number,
   rejects: Rejects,
 ): FileSummary => {
-  const notes =
-    'text' in input ? input.text.columns.map(conventionText) : input.typed.columns.map(({ note }) => note);
+  const notes = 'text' in input ? input.text.columns.map(conventionText) : input.typed.columns.map(notesText);
   const areRoutine = 'text' in input ? input.text.columns.map(isRoutineColumn) : notes.map((note) => !note);
 
   return {

@@ -5,7 +5,6 @@ import {
   commonType,
   documentOfTitle,
   type InspectOptions,
-  notesText,
   optionFor,
   typeForScale,
 } from '../../files/files.ts';
@@ -115,7 +114,7 @@ const withWritten = async (
   const message = `${quoteText(`column "${name}": expected ${read.type}, found "`)} || left(${text}, 40) || '"'`;
   const cells = `to_json([${typed.columns.map((_, one) => `c${one}::VARCHAR`).join(', ')}])::VARCHAR`;
   return {
-    columns: typed.columns.with(at, { title, type: read.type, note: notesText(read), read }),
+    columns: typed.columns.with(at, { title, type: read.type, notes: read.notes, read }),
     relation: `(SELECT t.* REPLACE (v.value AS c${at}) FROM ${joined} WHERE NOT (${misfits}))`,
     asText: typed.asText.map((isText, one) => isText && one !== at),
     rejects: [

@@ -58,3 +58,15 @@ export const subfolderSkippedNotice = defineNotice({
   message: ({ path, folder }: { path: string; folder: string }) =>
     `${path}: skipped; use a pattern such as '${join(folder, '**/*.csv')}' for subfolders`,
 });
+
+export const nestedAsJsonNotice = defineNotice({
+  code: 'load.nested_as_json',
+  harmlessBecause: 'The text has every member of the value, and SQL can read each of them.',
+  message: () => 'nested values stored as JSON text',
+});
+
+export const zeroDatesNotice = defineNotice({
+  code: 'load.zero_dates',
+  harmlessBecause: 'MySQL stores a zero date where a column has no date, which is what null means.',
+  message: ({ zeros }: { zeros: number }) => `0000-00-00 is null, in ${zeros} of the rows`,
+});

@@ -1,18 +1,20 @@
-import { type Column, type DataFile, tableLimits } from '../../files/files.ts';
+import { type Column, cutToMicrosecondsNotice, type DataFile, tableLimits } from '../../files/files.ts';
 import { duckType, icebergType, type PrimitiveType } from '../../lake/lake.ts';
 import { fittingDecimal } from '../../platform/columns/database-type.ts';
 import { zeroDate } from '../../platform/databases/mysql/columns.ts';
 import { allRows, type DuckSession, literalPath, quoteName } from '../../platform/duckdb/session.ts';
 import { FileError } from '../../platform/io/file-error.ts';
 import { messageOf } from '../../shared/errors.ts';
+import type { Notice } from '../../shared/notice.ts';
 import type { DatabaseFile } from './database.ts';
+import { nestedAsJsonNotice, zeroDatesNotice } from './notices.ts';
 
 /** A file that declares its own column types, such as a Parquet file. */
 export type TypedFile = {
   readonly columns: readonly {
     readonly title: string;
     readonly type: PrimitiveType;
-    readonly note?: string;
+    readonly notes?: readonly Notice[] | undefined;
     /** How the column was read, if its values were converted like CSV cells. */
     readonly read?: Column;
   }[];
@@ -77,12 +79,11 @@ export const openTypedFile = async (
     const isNested = /^(STRUCT|MAP)\(|\]$/.test(own);
     const type = icebergType(own) ?? nearest[own] ?? 'string';
     const value = `CAST(${isNested ? `to_json(${quoteName(title)})` : quoteName(title)} AS ${duckType(type)})`;
-    const note = isNested
-      ? 'nested values stored as JSON text'
-      : own === 'TIMESTAMP_NS'
-        ? 'cut to microseconds'
-        : undefined;
-    return { title, type, note, value };
+    const notes = [
+      ...(isNested ? [nestedAsJsonNotice()] : []),
+      ...(own === 'TIMESTAMP_NS' ? [cutToMicrosecondsNotice()] : []),
+    ];
+    return { title, type, notes, value };
   });
   const values = columns.map(({ value }, at) => `${value} AS c${at}`);
   const hasOwnNumber = columns.some(({ title }) => title.toLowerCase() === 'file_row_number');
@@ -130,7 +131,7 @@ export const openDatabaseFile = async (
     const [zeros = 0] =
       mayHaveZeroDates && /^(date|timestamp)/.test(type) ? await figures(`count_if(${isZero})`) : [];
     if (zeros > 0) values[at] = `CASE WHEN NOT ${isZero} THEN c${at} END AS c${at}`;
-    columns.push({ title, type, ...(zeros > 0 && { note: `0000-00-00 is null, in ${zeros} of the rows` }) });
+    columns.push({ title, type, notes: zeros > 0 ? [zeroDatesNotice({ zeros })] : [] });
   }
   return {
     columns,
