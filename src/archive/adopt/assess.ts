@@ -188,8 +188,7 @@ export const assessMapping = (
   const notes = [
     ...(isStandard ? ['the table uses the standard attribute names; archive it without a mapping'] : []),
     ...mappingNotes(items, mapping, emptyKinds),
-    ...(wrongUnit ? [`a run would stop, because ${wrongUnit}`] : []),
-    ...noticeTexts(amounts.notices()),
+    ...(wrongUnit ? [`a first run would stop, because ${wrongUnit}`] : noticeTexts(amounts.notices())),
     ...(!attributes.versao && !isStandard
       ? ['if an attribute is incremented on every write, map it as versao']
       : []),

@@ -56,6 +56,14 @@ export const archivedBatches = async (db: Db, source: string): Promise<Batch[]> 
   return rows;
 };
 
+/** Records the mapping from which the rows of these batches were computed. Null if that is not one mapping. */
+export const markMapping = async (db: Db, batches: readonly Batch[], hash: string | null): Promise<void> => {
+  await db.query('UPDATE archive_batches SET mapping_hash = $2 WHERE batch_id = ANY ($1)', [
+    batches.map(({ batchId }) => batchId),
+    hash,
+  ]);
+};
+
 /** Returns the unfinished batches of a DynamoDB table, oldest first. */
 export const openBatches = async (db: Db, source: string): Promise<Batch[]> => {
   const { rows } = await db.query<Batch>(

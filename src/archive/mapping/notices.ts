@@ -3,7 +3,7 @@ import { defineNotice } from '../../shared/notice.ts';
 export const centsUnreadableNotice = defineNotice({
   code: 'archive.cents_unreadable',
   harmlessBecause:
-    'A run stops if over 1% of its amounts look like reais. An unreadable one is left blank, not guessed, and its item is kept whole.',
+    "A run stops if the table's amounts look like reais. An unreadable one is left blank, not guessed, and its item is kept whole.",
   message: ({ inCents }: { inCents: number }) =>
     `valor_centavos is not a whole number of cents in ${inCents} orders, so reports leave their amount blank`,
 });

@@ -89,8 +89,9 @@ const inChunks = async (
   const handOver = async (position?: ScanPosition): Promise<void> => {
     await deps.failpoint?.('after-select');
     await inWork;
+    const chunk = await sink.takeChunk();
     isArchiving = true;
-    inWork = archive(sink.takeChunk(), position).finally(() => {
+    inWork = archive(chunk, position).finally(() => {
       isArchiving = false;
     });
     inWork.catch((error: unknown) => failed.abort(error));
@@ -103,7 +104,7 @@ const inChunks = async (
       failed.signal.throwIfAborted();
       if (sink.isFull() || (!isArchiving && sink.staged() >= minChunkOrders)) await handOver(position);
     }
-    sink.warn();
+    await sink.warn();
     await handOver();
     await inWork;
   } finally {

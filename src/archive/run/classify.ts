@@ -170,7 +170,7 @@ export type Chunk = {
 export const openSink = async (context: RunContext, cutoff: (item: Item) => Date, folder: string) => {
   const { deps, counts, knownNames, run } = context;
   const { batchOrders, batchBytes, chunkOrders, chunkBytes } = deps.limits;
-  const warnings = openWarnings(run.table, deps.mapping, (notice) => deps.report?.notice?.(notice));
+  const warnings = openWarnings(deps, run.table, (notice) => deps.report?.notice?.(notice));
   const returns = await openReturns(deps.journal, (notice) => deps.report?.notice?.(notice));
   const knownKinds = await tableKinds(deps, await loadTable(deps.lake, archivedOrdersTable), run.table);
   let windows = new Map<string, Window>();
@@ -238,8 +238,8 @@ export const openSink = async (context: RunContext, cutoff: (item: Item) => Date
    * chunk is archived: duplicate orders are detected in memory for the last two chunks, and through the
    * database for all earlier ones.
    */
-  const takeChunk = (): Chunk => {
-    warnings.requireCents();
+  const takeChunk = async (): Promise<Chunk> => {
+    await warnings.requireCents();
     // Before the orders are archived, since no later run would notice them if this one were killed.
     returns.warn();
 

@@ -65,7 +65,7 @@ export const planArchive = async (
   };
   /** Order counts by status, for unknown statuses: those that mean neither finished nor in progress. */
   const unknownStatuses: Record<string, number> = {};
-  const warnings = openWarnings(request.table, mapping, notice);
+  const warnings = openWarnings({ pool, lake, mapping }, request.table, notice);
   const returns = await openReturns(journal, notice);
   let recheckUnits = 0;
   let writeUnits = 0;
@@ -96,7 +96,7 @@ export const planArchive = async (
         if (order.verdict === 'unknown') unknownStatuses[status] = (unknownStatuses[status] ?? 0) + 1;
       }
     }
-  warnings.end();
+  await warnings.end();
   returns.warn();
 
   const windows = [...found.values()]

@@ -7,12 +7,12 @@ import { monthOf, monthText } from '../eligibility.ts';
 import { itemHash, textOf } from '../items/item.ts';
 import type { IdKinds } from '../items/party-ids.ts';
 import { itemOf, type OrderRow } from '../items/row-codec.ts';
-import { archivedBatches, type Window, windowKey, windowsOf } from '../journal/batches.ts';
+import { archivedBatches, markMapping, type Window, windowKey, windowsOf } from '../journal/batches.ts';
 import { type MovedRows, movedEntry, recordMove, rowAreaSql, rowMonthSql } from '../journal/moves.ts';
 import { erasedEntry, eraseReceipts, type ReceiptPosition } from '../journal/receipts.ts';
 import { sourceOf } from '../journal/runs.ts';
 import { versionsOf } from '../journal/versions.ts';
-import { openAmountFaults } from '../mapping/amount.ts';
+import { centsOf, openAmountFaults } from '../mapping/amount.ts';
 import { asWhole } from '../mapping/partial-write.ts';
 import { recordedKinds, recordKinds, sampleTableKinds } from '../table/id-kinds.ts';
 import type { ArchivedRow } from '../table/parquet-reader.ts';
@@ -21,6 +21,7 @@ import { archivedOrdersTable } from '../table/schema.ts';
 import { requireSameOrders } from '../writing/compact.ts';
 import { writeStage } from '../writing/parquet.ts';
 import { openStage, removeStage, type Stager, stagedOrder } from '../writing/staging.ts';
+import { sampleArchived } from './archived-sample.ts';
 import type { RunContext } from './context.ts';
 import { hasLeftItems, readLive } from './order-items.ts';
 import { countOrder, emptyTally, lostKeys, remapNotices, type Tally } from './remap-notices.ts';
@@ -59,6 +60,7 @@ type Rewrite = {
   /** By batch and destination. */
   readonly moves: Map<string, MovedRows>;
   readonly retired: { readonly row: ArchivedRow; readonly receipt: ReceiptPosition }[];
+  changesAmounts: boolean;
 };
 
 /** How many orders of each data file are looked up in DynamoDB. Each costs one query. */
@@ -96,11 +98,11 @@ const isBackInPlace = async ({ context: { deps } }: Pass, row: ArchivedRow): Pro
 const windowOf = (row: OrderRow): Window => ({ areaId: row.area_id, month: monthOf(row.data_criacao).from });
 
 const noteChange = (pass: Pass, rewrite: Rewrite, row: ArchivedRow, next: OrderRow): void => {
-  const { batchIds, tally, amounts } = pass;
-  const order = itemOf(next);
+  const { batchIds, tally } = pass;
+  const [before, order] = [itemOf(row), itemOf(next)];
   tally.remapped++;
-  amounts.add(order);
-  for (const key of lostKeys(itemOf(row), order)) {
+  rewrite.changesAmounts ||= centsOf(before) !== centsOf(order);
+  for (const key of lostKeys(before, order)) {
     countOrder(tally.lost, key, row.ordem_id);
   }
 
@@ -217,7 +219,7 @@ const remapWindow = async (pass: Pass, window: Window): Promise<boolean> => {
   if (unverified.rowCount || files.some(({ deletes }) => deletes.length > 0)) return false;
 
   const receipts = await readReceipts(pass.context, window);
-  const rewrite: Rewrite = { table, window, receipts, moves: new Map(), retired: [] };
+  const rewrite: Rewrite = { table, window, receipts, moves: new Map(), retired: [], changesAmounts: false };
   const remove: LiveFile[] = [];
   const add: DataFile[] = [];
   for (const { file } of files) {
@@ -230,7 +232,9 @@ const remapWindow = async (pass: Pass, window: Window): Promise<boolean> => {
   }
   if (remove.length === 0) return true;
 
-  pass.amounts.requireCents();
+  if (rewrite.changesAmounts) {
+    await pass.amounts.requireTableInCents();
+  }
   await requireSameOrders(rebuilder, lake, { remove, add, dropped: rewrite.retired.map(({ row }) => row) });
   await deps.failpoint?.('before-remap');
 
@@ -284,8 +288,12 @@ export const remapArchived = async (context: RunContext): Promise<void> => {
   const unmarked = batches.filter(({ mappingHash }) => mappingHash !== fingerprint);
   const outdated = unmarked.filter(({ runId }) => runId !== run.runId || !wereIdsReadRight);
 
+  // If this pass stops midway, their rows follow neither mapping, so even the former one must compute them again.
+  await markMapping(deps.pool, outdated, null);
+
   const batchIds = new Map(batches.map(({ archivedAt, batchId }) => [archivedAt.getTime(), batchId]));
-  const pass: Pass = { context, reading, batchIds, tally: emptyTally(), amounts: openAmountFaults() };
+  const amounts = openAmountFaults(() => sampleArchived(deps, run.table));
+  const pass: Pass = { context, reading, batchIds, tally: emptyTally(), amounts };
   const postponed = new Set<string>();
   for (const window of windowsOf(outdated)) {
     if (!(await remapWindow(pass, window))) {
@@ -297,10 +305,7 @@ export const remapArchived = async (context: RunContext): Promise<void> => {
   const done = unmarked.filter(
     (batch) => !windowsOf([batch]).some((window) => postponed.has(windowKey(window))),
   );
-  await deps.pool.query('UPDATE archive_batches SET mapping_hash = $2 WHERE batch_id = ANY ($1)', [
-    done.map(({ batchId }) => batchId),
-    fingerprint,
-  ]);
+  await markMapping(deps.pool, done, fingerprint);
 
   for (const notice of remapNotices({ ...pass.tally, postponed: postponed.size })) {
     deps.report?.notice?.(notice);

@@ -3,8 +3,9 @@ import { openMisfits } from '../adopt/misfits.ts';
 import { type Item, textOf } from '../items/item.ts';
 import type { OrderRow } from '../items/row-codec.ts';
 import { openAmountFaults } from '../mapping/amount.ts';
-import type { TableMapping } from '../mapping/mapping.ts';
 import { archivedOrdersTable } from '../table/schema.ts';
+import type { ArchiveDeps } from '../writing/dependencies.ts';
+import { sampleArchived } from './archived-sample.ts';
 import {
   mappingMisfitNotice,
   nothingArchivedNotice,
@@ -43,10 +44,15 @@ type Skipped = { readonly id: string; readonly fault: string };
  * Tells the operator about the orders of one run or plan: those that were skipped, and why. If no closed order can be
  * read, the table has another shape, and each cause is named only once.
  */
-export const openWarnings = (table: string, mapping: TableMapping | undefined, notice: OnNotice) => {
+export const openWarnings = (
+  deps: Pick<ArchiveDeps, 'pool' | 'lake' | 'mapping'>,
+  table: string,
+  notice: OnNotice,
+) => {
+  const { mapping } = deps;
   const adopt = `\`lastro archive adopt ${table}\``;
 
-  const amounts = openAmountFaults();
+  const amounts = openAmountFaults(() => sampleArchived(deps, table));
   const misfits = openMisfits(mapping);
   const statuses = new Set<string>();
   const causes = new Map<string, { id: string; orders: number }>();
@@ -89,8 +95,8 @@ export const openWarnings = (table: string, mapping: TableMapping | undefined, n
     }
   };
 
-  const end = (): void => {
-    amounts.requireCents();
+  const end = async (): Promise<void> => {
+    await amounts.requireCents();
     for (const note of [
       ...misfits.notes().map((text) => mappingMisfitNotice({ text })),
       ...amounts.notices(),

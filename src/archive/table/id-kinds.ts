@@ -5,59 +5,30 @@ import { compressors } from 'hyparquet-compressors';
 import { type Lake, planFiles, type ScanFile, setProperties, type Table } from '../../lake/lake.ts';
 import type { Db } from '../../platform/postgres/pool.ts';
 import { type IdKind, type IdKinds, idKindsOf, type Parties } from '../items/party-ids.ts';
-import { archivedBatches, windowsOf } from '../journal/batches.ts';
-import { sourceOf } from '../journal/runs.ts';
-import { bufferOf, scanWindow } from './reader.ts';
+import { bufferOf } from './reader.ts';
+import { type Dated, sampleFiles, sampleTable } from './sample.ts';
 import { archivedOrdersTable } from './schema.ts';
 
 const propertyPrefix = 'lastro.id-kinds.';
 
-const sampledRows = 500;
-const maxSampledFiles = 50;
+type Sampled = Parties & Dated;
 
-type Sampled = Parties & { readonly arquivado_em: Date };
-
-const firstRows = async ({ store }: Lake, { file }: ScanFile): Promise<Sampled[]> =>
-  (await parquetReadObjects({
-    file: bufferOf(store, file),
-    compressors,
-    columns: ['cliente_requisitante_id', 'cliente_participante_id', 'arquivado_em'],
-    rowEnd: Math.min(file.records, sampledRows),
-  })) as Sampled[];
-
-const sampleKinds = async (
-  lake: Lake,
-  files: AsyncIterable<ScanFile> | Iterable<ScanFile>,
-  isWanted: (row: Sampled) => boolean,
-): Promise<IdKinds> => {
-  const rows: Sampled[] = [];
-  let read = 0;
-
-  for await (const file of files) {
-    rows.push(...(await firstRows(lake, file)).filter(isWanted));
-    if (rows.length >= sampledRows || ++read === maxSampledFiles) {
-      break;
-    }
-  }
-  return idKindsOf(rows);
-};
+const firstRowsIn =
+  ({ store }: Lake) =>
+  async ({ file }: ScanFile, limit: number): Promise<Sampled[]> =>
+    (await parquetReadObjects({
+      file: bufferOf(store, file),
+      compressors,
+      columns: ['cliente_requisitante_id', 'cliente_participante_id', 'arquivado_em'],
+      rowEnd: Math.min(file.records, limit),
+    })) as Sampled[];
 
 /** Judges by the rows that were archived from one DynamoDB table. */
 export const sampleTableKinds = async (
-  { pool, lake }: { readonly pool: Db; readonly lake: Lake },
+  deps: { readonly pool: Db; readonly lake: Lake },
   archive: Table,
   table: string,
-): Promise<IdKinds> => {
-  const batches = await archivedBatches(pool, sourceOf(table));
-  const times = new Set(batches.map(({ archivedAt }) => archivedAt.getTime()));
-
-  async function* files(): AsyncGenerator<ScanFile> {
-    for (const window of windowsOf(batches.toSorted((one, other) => other.orders - one.orders))) {
-      yield* await scanWindow(lake, archive, window);
-    }
-  }
-  return sampleKinds(lake, files(), (row) => times.has(row.arquivado_em.getTime()));
-};
+): Promise<IdKinds> => idKindsOf(await sampleTable(deps, archive, table, firstRowsIn(deps.lake)));
 
 export const recordedKinds = ({ metadata }: Table, table: string): IdKinds | undefined => {
   const text = metadata.properties[propertyPrefix + table];
@@ -104,7 +75,7 @@ export const archiveKinds = async (lake: Lake, archive: Table | null): Promise<I
   const { metadataLocation } = archive;
   const kinds =
     samples.get(metadataLocation) ??
-    (await sampleKinds(lake, (await planFiles(lake, archive)).files, () => true));
+    idKindsOf(await sampleFiles((await planFiles(lake, archive)).files, firstRowsIn(lake)));
   samples.clear();
   samples.set(metadataLocation, kinds);
   return kinds;
