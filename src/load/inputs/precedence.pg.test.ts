@@ -208,6 +208,38 @@ it('in a corrected table, a file that has shrunk stops the load only if a row ma
   expect(await valuesOf('shrunk')).toEqual(['a', 'a', 'c', 'c', 'c', 'other']);
 });
 
+it('the advice at a shrunk file keeps both the correction and the rows of later files', async () => {
+  await deliver('advice', 'm1', '1,wrong');
+  await deliver('advice', 'm2', '2,old\n3,typo');
+  await deliver('advice', 'm3', '2,new');
+  await t.load(await t.file('correction.csv', 'id,v\n1,right\n'), 'p.advice', '--key', 'id');
+
+  await expect(deliver('advice', 'm2', '2,old\n3,ok')).rejects.toThrow('pass --max-shrink 100%');
+  await deliver('advice', 'm2', '2,old\n3,ok', '--max-shrink', '100%');
+  expect(await valuesOf('advice')).toEqual(['right', 'new', 'ok']);
+  expect(await deliver('advice', 'm4', '4,next')).toMatchObject({ rows: 1 });
+});
+
+it('a row that is left from the second of two shrunk files stops the load', async () => {
+  await deliver('twice', 'm1', '1,a');
+  await deliver('twice', 'm2', '2,typo');
+  await deliver('twice', 'm3', '3,c');
+  await deliver('twice', 'm4', '3,wrong\n4,d');
+  await t.load(await t.file('correction.csv', 'id,v\n9,other\n'), 'p.twice', '--key', 'id');
+
+  await t.file('twice/m2.csv', 'id,v\n2,b\n');
+  await expect(deliver('twice', 'm4', '4,d')).rejects.toThrow('m4.csv has become smaller');
+});
+
+it('a scheduled load that always states an option passes after `table alter`, if no file is new', async () => {
+  const load = () => deliver('scheduled', 'a', '1,13/02/2026', '--encoding', 'utf-8');
+  await load();
+  await t.load(await t.file('correction.csv', 'id,v\n1,14/02/2026\n'), 'p.scheduled', '--key', 'id');
+  await t.lastro(['table', 'alter', 'p.scheduled', '--date-order', 'v=mdy']);
+
+  expect(await load()).toMatchObject({ rows: 0 });
+});
+
 it('an unedited --recipe file applies no unchanged file again after a column has widened', async () => {
   const flags = ['--recipe', await t.file('recipe.yml', 'columns: { v: { type: long, widens: true } }')];
   await deliver('saved', 'a', '1,1', ...flags);

@@ -22,7 +22,7 @@ import { isCorrected } from './corrections.ts';
 import type { SourceFile } from './input.ts';
 import { countLoadedLines } from './loaded-lines.ts';
 import { filesNotReappliedNotice, precedenceStoredNotice, removedLineStaysNotice } from './notices.ts';
-import { compareReading } from './read-as.ts';
+import { compareReading, statesOtherOption } from './read-as.ts';
 import { type Repeated, splitRepeated } from './repeated.ts';
 
 export const precedenceProperty = 'lastro.precedence';
@@ -54,23 +54,25 @@ const unchangedSince = ({ request: { from } }: Work, loaded: readonly LoadedFile
   };
 };
 
-/** Returns the first edited file that has become smaller. For one that may have lost a line unseen, it leaves a notice. */
+/**
+ * Returns the last edited file that has become smaller, since the files before it include those before the others. If
+ * there is none, it leaves a notice for the first that may have lost a line unseen.
+ */
 const findShrunk = async (work: Work, edited: readonly SourceFile[]): Promise<string | undefined> => {
   const latest = new Map(work.target.loaded.map((file) => [file.name, file]));
-  let unproven: string | undefined;
 
-  for (const file of edited) {
-    const earlier = latest.get(recordedName(file.name));
-    if ((await sizeOf(file.path)) < (earlier?.bytes ?? 0)) {
-      return file.name;
-    }
-    if (earlier && (await countLoadedLines(work, file, earlier)) === undefined) {
-      unproven ??= file.name;
+  for (const { name, path } of edited.toReversed()) {
+    if ((await sizeOf(path)) < (latest.get(recordedName(name))?.bytes ?? 0)) {
+      return name;
     }
   }
 
-  if (unproven) {
-    work.notices.push(removedLineStaysNotice({ name: unproven }));
+  for (const file of edited) {
+    const earlier = latest.get(recordedName(file.name));
+    if (earlier && (await countLoadedLines(work, file, earlier)) === undefined) {
+      work.notices.push(removedLineStaysNotice({ name: file.name }));
+      break;
+    }
   }
   return undefined;
 };
@@ -102,10 +104,8 @@ const planReapplying = async (
   }
 
   const hasNewFile = runIds.length < files.length;
-  const statesOption = Object.values(request.reader ?? {}).some((value) => value !== undefined);
   const lastRun = target.loaded.findLast(({ runId }) => runIds.includes(runId))?.runId ?? '';
-  const isForUnchanged =
-    !hasNewFile && statesOption && (await compareReading(work, recipe, [lastRun])) === 'different';
+  const isForUnchanged = !hasNewFile && (await statesOtherOption(work, recipe, lastRun));
 
   if ((hasNewFile || isForUnchanged) && !(await isCorrected(work, files))) {
     return { appliesAll: true };

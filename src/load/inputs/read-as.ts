@@ -99,3 +99,19 @@ export const compareReading = async (
   }
   return earlier.includes(null) ? 'unknown' : 'same';
 };
+
+/** Whether this load states a reader option that an earlier one did not. False for a load of an earlier release. */
+export const statesOtherOption = async (
+  { deps: { pool }, request }: Work,
+  recipe: Recipe,
+  runId: string,
+): Promise<boolean> => {
+  const { rows } = await pool.query<{ reading: ReadAs | null }>(
+    `SELECT details->'readAs' AS reading FROM runs WHERE run_id = $1`,
+    [runId],
+  );
+  const earlier = rows[0]?.reading?.stated;
+
+  const { stated } = readAs(request, recipe, recipe, []);
+  return earlier !== undefined && stated.some((option) => !earlier.includes(option));
+};

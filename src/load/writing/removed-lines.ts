@@ -11,7 +11,7 @@ import { fileNumberColumn, numbered } from './batches.ts';
 import type { Part } from './relations.ts';
 
 type Compared = {
-  /** The edited file that has become smaller. */
+  /** The last edited file that has become smaller. */
   readonly shrunk: string;
   readonly parts: readonly Part[];
   readonly keyList: string;
@@ -19,11 +19,15 @@ type Compared = {
   readonly untouchedKeys: string;
 };
 
-/** @throws ExpectedError if a stored row may come from a line that the edited file has lost */
+/** @throws ExpectedError if a stored row may come from a line that the edited file has lost, unless the user accepts any shrinking */
 export const refuseRemovedLines = async (
   { deps, request, target, session }: Work,
   { shrunk, parts, keyList, untouchedKeys }: Compared,
 ): Promise<void> => {
+  if (request.maxShrink === 100) {
+    return;
+  }
+
   const edited = parts.findIndex(({ input }) => input.file.name === shrunk);
   const ownColumns = target.columns.filter(({ name }) => !columnIn(target.recipe, name)?.from);
   using stored = await scan({ ...deps, session }, await loadTable(deps.lake, request.table));
@@ -43,7 +47,7 @@ export const refuseRemovedLines = async (
 
     if (differing.length > 0) {
       throw new ExpectedError(
-        `${shrunk} has become smaller, and ${request.table} has rows that come either from its removed lines or from a correction, so nothing was loaded. To keep those rows, load that file alone. To apply all files again, which undoes every correction, add --force`,
+        `${shrunk} has become smaller, and ${request.table} has rows that come either from its removed lines or from a correction, so nothing was loaded. To keep those rows, pass --max-shrink 100%. To apply all files again, which undoes every correction, add --force`,
         1,
       );
     }
