@@ -76,6 +76,14 @@ const inOrder = (rows: readonly ExpectedRow[]): ExpectedRow[] => {
   });
 };
 
+/** A customer's PDF shows their role after the contract. */
+const withRole = (kind: string, columns: readonly ReportColumnDescription[]): ReportColumnDescription[] =>
+  columns.flatMap((column) =>
+    kind === 'client-orders' && column.name === 'contrato_id'
+      ? [column, { ...column, name: 'papel_cliente', title: 'Papel do cliente' }]
+      : [column],
+  );
+
 /** Tests that read PDF reports back with poppler and compare them with the oracle. */
 export const reportPdfSuite = (
   open: () => Pick<ReportSuiteFixture, 'deps' | 'rows' | 'folder'>,
@@ -90,7 +98,7 @@ export const reportPdfSuite = (
           reportCases(rows).find((one) => one.kind === kind) ?? expect.unreachable();
         // PDF reports show one status column instead of the signing state (`situacao_assinatura`) and the
         // result (`resultado`), and who signed instead of `signatarios`.
-        const columns = columnsOf(kind).filter(
+        const columns = withRole(kind, columnsOf(kind)).filter(
           ({ name }) =>
             ![
               'situacao_assinatura',
@@ -112,7 +120,13 @@ export const reportPdfSuite = (
         );
         const text = await pdfText(produced.path);
         if (text === null) return skip('pdftotext (poppler-utils) is not installed');
-        const expected = rowsAsStored(kind, rows, { ...choice, unmasked: false });
+        const borrowed = rows.filter((row) => row.cliente_requisitante_id === parameters.clientId);
+        const expected = rowsAsStored(kind, rows, { ...choice, unmasked: false }).map((row) => {
+          const role = borrowed.some(({ ordem_id }) => ordem_id === row.ordem_id)
+            ? 'Tomador'
+            : 'Participante';
+          return kind === 'client-orders' ? { ...row, papel_cliente: role } : row;
+        });
         expect(produced.rows).toBe(expected.length);
         const title = reportKinds.find(({ name }) => name === kind)?.title.replaceAll(' ', '') ?? '';
         const nameOf = namesOf(rows);
@@ -122,8 +136,11 @@ export const reportPdfSuite = (
         const heads = filled.map((column) => column.title.replaceAll(' ', '')).join('');
         const pages = text.split(`${title}Página`).length - 1;
         expect(text).toContain(`${title}Página${pages}de${pages}`);
-        const orders = new Set(expected.map(({ ordem_id }) => ordem_id)).size;
-        expect(text).toContain(`Total:${orders}orde`);
+        const roleOf = ({ papel_cliente }) => (papel_cliente ? `como${papel_cliente.toLowerCase()}` : '');
+        for (const [role, ofRole] of Map.groupBy(expected, roleOf)) {
+          const orders = new Set(ofRole.map(({ ordem_id }) => ordem_id)).size;
+          expect(text).toContain(`Total${role}:${orders}orde`);
+        }
         expect(text).toContain('horáriossãodeBrasília(America/Sao_Paulo)');
         const body = text
           .split(heads)
