@@ -100,7 +100,9 @@ export const checkedTexts = ({
   ...notes,
   ...(disagreement ? [disagreement] : []),
   ...(groupTotals
-    ? [`${groupTotalsText(groupTotals)}; pass --skip-totals, or sums count those rows twice`]
+    ? [
+        `${groupTotalsText(groupTotals)}; ${groupTotals.isSkippable ? 'pass --skip-totals' : 'leave such lines out'}, or sums count those rows twice`,
+      ]
     : []),
 ];
 

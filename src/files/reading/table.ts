@@ -28,7 +28,7 @@ export type Assumptions = FileFacts & {
    */
   readonly totals?: readonly TotalCheck[];
   /** Rows that were read as data, although each is the sum of the rows next to it. They stop a load. */
-  readonly groupTotals?: GroupTotals;
+  readonly groupTotals?: GroupTotals & { readonly isSkippable: boolean };
 };
 
 export type Table = AsyncDisposable & {
@@ -62,6 +62,9 @@ export type Table = AsyncDisposable & {
 
 const sampleRows = 1_000;
 const sampleCells = 200_000;
+
+/** In a long table, groups' totals are looked for among this many rows, which costs a few milliseconds. */
+const groupSampleRows = 200;
 
 /**
  * Opens a CSV or TSV file, pasted text, an XLSX workbook or a file of the given `format`, and streams its data rows in bounded memory. It detects
@@ -185,8 +188,10 @@ const findTable = async (source: Source, records: Records, options: TableOptions
     opensWithTotal: await opensWithTotal(source, found, sample, options),
   };
 
-  const groups = isWhole ? groupTotalsIn(detected, sample, options) : undefined;
-  const layout = options.skipTotals ? { ...detected, totalLines: groups?.lines } : detected;
+  // Among many rows, some data would equal a sum by chance, so such totals are skipped only in a short table.
+  const groups = groupTotalsIn(detected, isWhole ? sample : sample.slice(0, groupSampleRows), options);
+  const totalLines = options.skipTotals && isWhole ? groups?.lines : undefined;
+  const layout = { ...detected, totalLines };
   const mayBeData = headerLine === undefined && !options.knownHeader && layout.titles.some(isValue);
   const remarks = mayBeData ? [numbersInHeaderNotice()] : [];
 
@@ -228,7 +233,8 @@ const findTable = async (source: Source, records: Records, options: TableOptions
     yield filter.end();
   }
 
-  const { scan } = records;
+  // A scan passes on plain lines in bulk, so it cannot leave out single ones.
+  const scan = totalLines ? undefined : records.scan;
   return {
     scan: scan && { dialect: scan.dialect, batches: (pattern) => scanned(scan, pattern) },
     header: layout.header,
@@ -245,7 +251,7 @@ const findTable = async (source: Source, records: Records, options: TableOptions
       return {
         ...facts,
         ...(notes.length > 0 && { notes }),
-        ...(groups && !options.skipTotals && { groupTotals: groups }),
+        ...(groups && !totalLines && { groupTotals: { ...groups, isSkippable: isWhole } }),
         headerLine: layout.headerLine,
         ...filter.findings(),
       };

@@ -45,7 +45,7 @@ export type Layout = {
   /** True if the first row is the total of those below it. */
   readonly opensWithTotal?: boolean;
   /** The lines of unlabelled totals that are to be skipped. */
-  readonly totalLines?: readonly number[];
+  readonly totalLines?: readonly number[] | undefined;
   readonly headerLine: number | null;
   /** The first line that can be data. */
   readonly firstLine: number;

@@ -29,8 +29,11 @@ export const checkGroupTotals = ({ ignoreTotals }: LoadRequest, files: readonly 
   for (const { name, assumptions } of files) {
     if (!assumptions?.groupTotals || ignoreTotals) continue;
 
+    const skip = assumptions.groupTotals.isSkippable
+      ? 'To leave such lines out, pass --skip-totals, which the table remembers'
+      : 'The file is too long to tell all such lines from data, so export it without them';
     throw new ExpectedError(
-      `${name}: ${groupTotalsText(assumptions.groupTotals)}. Sums would count those rows twice, so nothing was loaded. To leave such lines out, pass --skip-totals. To load every line, including any total, pass --keep-totals. The table remembers either. To load only these lines as data this time, pass --ignore-totals`,
+      `${name}: ${groupTotalsText(assumptions.groupTotals)}. Sums would count those rows twice, so nothing was loaded. ${skip}. To load every line from now on, including any total, pass --keep-totals. To load only these lines as data this time, pass --ignore-totals`,
       1,
     );
   }

@@ -44,6 +44,18 @@ describe('totals of groups that have no label', () => {
     expect((await put(`f.${answer}`, regions(), `--${answer}-totals`)).rows).toBe(rows);
     expect((await put(`f.${answer}`, regions('RR;0,00'), '--append')).rows).toBe(rows + 1);
   });
+
+  it('stop the load of a file that is too long to skip them', async () => {
+    const groups = Array.from({ length: 500 }, (_, at) => {
+      const [one, other] = [100_003 + 70 * at, 231_208 + 30 * at];
+      return [`M${at};${(one + other) / 100}`, `A${at};${one / 100}`, `B${at};${other / 100}`];
+    });
+    const text = ['local;saldo', ...groups.flat(), ''].join('\n');
+
+    await expect(rowsOf(text)).rejects.toThrow(/lines 2, 5, .* nothing was loaded/);
+    await expect(rowsOf(text, '--skip-totals')).rejects.toThrow('export it without them');
+    expect(await rowsOf(text, '--keep-totals')).toBe(1_500);
+  });
 });
 
 describe('totals at the end of a file', () => {
