@@ -43,6 +43,7 @@ const crashGroups: Group[] = [
   { name: 'transforms', files: ['src/transforms/**'] },
   { name: 'portal', files: ['portal/**'] },
   { name: 'processes', files: ['test/{crash,e2e}/**'] },
+  { name: 'guarantees', files: ['test/guarantees/**'] },
   { name: 'other', files: ['**'] },
 ];
 
