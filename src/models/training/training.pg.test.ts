@@ -286,7 +286,7 @@ describe('the `lastro model new` command', () => {
   }, async () => {
     const rows = Array.from(
       { length: 3_000 },
-      (_, at) => `${at % 50},${at % 2},Pessoa ${at},${(at * 37) % 101 < 40 - (at % 50) / 2 ? 2 : 1}`,
+      (_, at) => `${at % 50},${at % 2},Pessoa ${at},${(at * 37) % 101 < 55 - (at % 50) ? 2 : 1}`,
     );
     await desk.load('credito.plano', `renda,sexo,nome,classe\n${rows.join('\n')}\n`);
     const options = ['--from', 'credito.plano', '--target', 'classe'];
