@@ -50,7 +50,7 @@ const feedOf = (name: string, pattern = '') => {
 
 it('after the first load, each day equals its files or stays as it was, whichever options are omitted', async () => {
   await checkDailyFeeds(t, runs(3), 7);
-}, 600_000);
+});
 
 describe('the write mode', () => {
   it.each([
