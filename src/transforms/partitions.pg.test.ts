@@ -197,8 +197,9 @@ it('corrects a table that drifted under an earlier release at its first refresh,
     "UPDATE sql_models SET may_have_drifted = true WHERE table_name = 'gold.antiga_wrong_of'",
   );
 
-  expect(await take([])).toMatchObject([{ partitions: { written: 1, total: 2, corrected: 1 } }]);
-  expect(await take([])).toEqual([]);
+  const unchanged = [sale(1, 12, 40)];
+  expect(await take(unchanged)).toMatchObject([{ partitions: { written: 1, total: 2, corrected: 1 } }]);
+  expect(await take(unchanged)).toEqual([]);
 });
 
 it("checks a gold table's key by partition, and tests only changed partitions, even if it computes all", async () => {
