@@ -4,8 +4,8 @@ import {
   doubleToDecimal,
   doubleToFloat,
   doubleToText,
+  exactThroughText,
   exactToDouble,
-  exactToFloat,
   wholeToExact,
 } from './floats.ts';
 import {
@@ -101,6 +101,7 @@ export const casts: readonly CastEntry[] = [
     print: (_, value) => (isExact(value.type) ? exactToDouble(value) : as(value.sql, 'DOUBLE')),
     examples: [
       ['a::DOUBLE', '(0.1::DECIMAL(38,18)), (-1234.5), (0.001)', 0.1, -1234.5, 0.001],
+      ['a::DOUBLE', '(9007199254740993.01::DECIMAL(38,2))', 9007199254740994],
       ['sum(a)::DOUBLE', balances, 98765433110.1],
     ],
   },
@@ -109,12 +110,12 @@ export const casts: readonly CastEntry[] = [
     applies: (from, to) => to === 'FLOAT' && isNumber(from),
     print: (_, { sql, type }) => {
       if (isInteger(type) && type !== 'HUGEINT') return as(sql, 'FLOAT');
-      if (scale(type) > 10) return refuse(`a cast of ${type} to FLOAT`);
 
-      return isFloat(type) ? doubleToFloat(sql) : exactToFloat({ sql, type });
+      return isFloat(type) ? doubleToFloat(sql) : exactThroughText(sql, 'FLOAT');
     },
     examples: [
       ['a::FLOAT::DOUBLE', '(0.1)', 0.10000000149011612],
+      ['a::FLOAT::DOUBLE', '(1.00000005960464478)', 1.0000001192092896],
       ['b::FLOAT::DOUBLE', balances, 0.00045513000804930925, 0.13651233911514282],
     ],
   },

@@ -30,38 +30,31 @@ export const fusedMultiplyAdd = (...operands: [a: string, b: string, c: string])
     }),
   );
 
-/** DuckDB converts each half of a 128-bit integer by itself. */
-const hugeintToDouble = (n: string): string => {
-  const word = decimal(2n ** 64n);
-  const low = `(${n} % ${word} + ${word}) % ${word}`;
-  return `IF(${between(n, `-${word}`, '-1')}, -CAST(-${n} - 1 AS DOUBLE) - 1, CAST(${low} AS DOUBLE) + CAST(${n} - ${low} AS DOUBLE))`;
-};
+/**
+ * Rounds a double to a multiple of 1 / `unit`. A product that only became a half by its own rounding is no tie, so
+ * 2.675, which is a little less as a double, gives 2.67.
+ */
+export const roundToFraction = (x: string, unit: string): string =>
+  bind([`${x} * ${unit}`], (product) => {
+    const isHalf = `abs(${product} - truncate(${product})) = 5e-1`;
+    const isLess = `sign(${x}) * ${fusedMultiplyAdd(x, unit, `-${product}`)} < 0`;
+    const rounded = `IF(${isHalf} AND ${isLess}, truncate(${product}), ${roundDouble(product)})`;
+    return `IF(is_finite(${product}), ${rounded} / ${unit}, ${x})`;
+  });
 
-/** Beyond 2^53 units of the last place, DuckDB converts a decimal's whole part and its fraction separately. */
+/** Gives the nearest double or float, as DuckDB does. Trino's own cast of a long decimal may round twice. */
+export const exactThroughText = (sql: string, type: 'DOUBLE' | 'FLOAT'): string =>
+  as(as(sql, 'VARCHAR'), type);
+
+/** Trino's faster cast divides the digits by a power of ten, which is right while a double holds both exactly. */
 export const exactToDouble = ({ sql, type }: Value): string => {
   const places = scale(type);
   if (type === 'BIGINT' || precision(type) <= 15) return as(sql, 'DOUBLE');
+  if (places > 22) return exactThroughText(sql, 'DOUBLE');
 
-  return bind([sql], (x) => {
-    const convert = precision(type) > 18 ? hugeintToDouble('n') : as('n', 'DOUBLE');
-    const fraction = places === precision(type) ? x : `${x} - truncate(${x})`;
-    const parts = `transform(ARRAY[${as(`truncate(${x})`, 'HUGEINT')}, ${unscaled(fraction)}], n -> ${convert})`;
-    const large = bind([parts], (part) => `${part}[1] + ${part}[2] / 1e${places}`);
-    // Powers of ten above 10^22 are inexact, so DuckDB's division then differs from a correct rounding.
-    const small = places > 22 ? `${as(unscaled(x), 'DOUBLE')} / 1e${places}` : as(x, 'DOUBLE');
-    return `IF(abs(${x}) > ${as(`'${2n ** 53n}E-${places}'`, type)}, ${large}, ${small})`;
-  });
+  const limit = as(`'${2n ** 53n}E-${places}'`, type);
+  return bind([sql], (x) => `IF(abs(${x}) > ${limit}, ${exactThroughText(x, 'DOUBLE')}, ${as(x, 'DOUBLE')})`);
 };
-
-/** As `exactToDouble`, with the limit of 2^24 units. A 128-bit integer becomes a double first. */
-export const exactToFloat = ({ sql, type }: Value): string =>
-  bind([sql], (x) => {
-    const convert = (whole: string): string =>
-      as(as(whole, precision(type) > 18 ? 'DOUBLE' : 'BIGINT'), 'FLOAT');
-    const divided = (part: string): string => `${convert(unscaled(part))} / REAL '1e${scale(type)}'`;
-    const large = `${convert(`truncate(${x})`)} + ${divided(`${x} - truncate(${x})`)}`;
-    return `IF(abs(${unscaled(x)}) > ${2 ** 24}, ${large}, ${divided(x)})`;
-  });
 
 export const doubleToFloat = (sql: string): string =>
   bind(

@@ -1,7 +1,7 @@
 import { cast } from './casts.ts';
 import { balances, type Call, type FunctionEntry } from './construct.ts';
 import { exactArithmetic } from './decimals.ts';
-import { roundDouble } from './floats.ts';
+import { roundDouble, roundToFraction } from './floats.ts';
 import { as, bind, constantText, guard, isDecimal, isFloat, refuse, type Value } from './value.ts';
 
 /** An operand keeps its own scale in decimal arithmetic, and otherwise takes the result's type. */
@@ -20,11 +20,16 @@ const round = (call: Call, value: Value, digits?: Value): string => {
   if (Math.abs(places) > 18) return refuse(`round to ${places} digits`);
   if (!isFloat(call.type)) return `round(${value.sql}, ${places})`;
 
+  if (places === 0) return roundDouble(cast(call, value, 'DOUBLE'));
+
   const unit = `1e${Math.abs(places)}`;
   return bind([cast(call, value, 'DOUBLE')], (x) =>
     places < 0
-      ? `IF(NOT is_finite(${x}), 0, ${roundDouble(`${x} / ${unit}`)} * ${unit})`
-      : `IF(is_finite(${x} * ${unit}), ${roundDouble(`${x} * ${unit}`)} / ${unit}, ${x})`,
+      ? bind(
+          [`${roundDouble(`${x} / ${unit}`)} * ${unit}`],
+          (rounded) => `IF(is_finite(${rounded}), ${rounded}, ${x})`,
+        )
+      : roundToFraction(x, unit),
   );
 };
 
@@ -111,6 +116,8 @@ export const numberFunctions: readonly FunctionEntry[] = [
     print: round,
     examples: [
       ['round(a, 2)', "(1.005::DOUBLE), (-0.125), ('inf')", 1, -0.13, 'Infinity'],
+      ['round(a, 2)', '(2.675::DOUBLE), (-1.115), (8.345)', 2.67, -1.11, 8.35],
+      ['round(a, -1)', "(25::DOUBLE), ('-inf'), ('nan')", 30, '-Infinity', 'NaN'],
       ['round(a, 1) + round(b, -1)', '(-2.25, 15)', '17.7'],
       ['round(sum(a) * max(b), 2)', balances, '13482700384.97'],
     ],
