@@ -280,7 +280,8 @@ export const onBothEngines = async <T>(
 
   const { ways, reason, ...prepared } = await chooseEngine(deps, model);
   const isTranslated = ways.some(({ way }) => way === 'translated');
-  if (model.zone !== undefined && !isTranslated && (await modelUsesZone(deps, model))) return undefined;
+  const staysOnDuckDb = ways.every(({ way }) => way === 'duckdb');
+  if (model.zone !== undefined && staysOnDuckDb && (await modelUsesZone(deps, model))) return undefined;
 
   await using local = await runOnDuckDb(deps, model, undefined).catch((error: unknown) => {
     if (!(error instanceof CacheLimitError)) throw error;
