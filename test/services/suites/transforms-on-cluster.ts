@@ -61,7 +61,7 @@ export const checkedEngine = async (
   });
   await folder.put(
     'grande.contas',
-    `SELECT range AS id, range / range AS taxa, range * 0.2 AS limite, limite * 1.15 AS saldo,
+    `SELECT range AS id, if(range = 0, 'nan'::DOUBLE, 1) AS taxa, range * 0.2 AS limite, limite * 1.15 AS saldo,
     sha256(range::TEXT) AS enchimento FROM range(100000)`,
   );
 
@@ -86,21 +86,19 @@ export const checkedEngine = async (
   expect(plan.stdout).toMatch(/a new table with 1 row\s+runs on (Trino|Athena)/);
   expect(await build('media')).toEqual([1428.56]);
 
+  // Only DuckDB is sure to give these rows, so they are not built until their source fits its cache.
   await folder.write({
     'grande/ambos.sql': 'SELECT count(*) AS n FROM grande.contas WHERE taxa < 5 AND id < ALL (SELECT 3)',
-  });
-  const planned = await runCommand(transformCommands, ['transform', 'plan', 'grande.ambos'], context);
-  expect(planned.stdout).toContain('a new table with 1 row');
-  const untranslated = await runCommand(transformCommands, ['transform', 'run', 'grande.ambos'], context);
-  expect(untranslated.stderr).toMatch(/runs untranslated .* a comparison that may meet NaN/);
-  expect(await fixture.rows('grande.ambos')).toEqual([{ n: '2' }]);
-
-  await folder.write({
     'grande/maiores.sql':
       'SELECT row_number() OVER () AS n, id / 2 AS metade FROM (FROM grande.contas ORDER BY id DESC LIMIT 2)',
   });
-  const ranked = await runCommand(transformCommands, ['transform', 'run', 'grande.maiores'], context);
-  expect(ranked.stderr).toMatch(/runs on \w+ instead.* ORDER BY … LIMIT/);
+  const withRoom = { ...context, env: { ...context.env, LAKE_CACHE: '1GB' } };
+  for (const table of ['grande.ambos', 'grande.maiores']) {
+    const run = ['transform', 'run', table];
+    await expect(runCommand(transformCommands, run, context)).rejects.toThrow('raise LAKE_CACHE');
+    await runCommand(transformCommands, run, withRoom);
+  }
+  expect(await fixture.rows('grande.ambos')).toEqual([{ n: '2' }]);
   expect(await fixture.rows('grande.maiores')).toEqual([
     { n: '1', metade: 49999.5 },
     { n: '2', metade: 49999 },
