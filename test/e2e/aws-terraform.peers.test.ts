@@ -4,7 +4,13 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { DynamoDBClient, PutItemCommand, ScanCommand } from '@aws-sdk/client-dynamodb';
 import { GetTablesCommand, GlueClient } from '@aws-sdk/client-glue';
-import { DeleteBucketPolicyCommand, GetObjectCommand, PutObjectCommand, S3Client } from '@aws-sdk/client-s3';
+import {
+  DeleteBucketPolicyCommand,
+  DeleteBucketReplicationCommand,
+  GetObjectCommand,
+  PutObjectCommand,
+  S3Client,
+} from '@aws-sdk/client-s3';
 import {
   CreateQueueCommand,
   ReceiveMessageCommand,
@@ -69,6 +75,8 @@ const start = async (): Promise<void> => {
   // plain HTTP.
   for (const Bucket of [outputs.store_bucket, outputs.source_bucket])
     await new S3Client(as('tester')).send(new DeleteBucketPolicyCommand({ Bucket }));
+  // moto returns a replication rule without its prefix, so the copy of the audit seals would seem to be a whole replica.
+  await new S3Client(as('tester')).send(new DeleteBucketReplicationCommand({ Bucket: outputs.store_bucket }));
   await moto.enforceIam();
   const database = opened.use(await deployedDatabase());
   const secrets = await newSecrets();
