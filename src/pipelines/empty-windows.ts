@@ -40,7 +40,10 @@ const answersSince = async (
 const answersAt = (answers: readonly Answer[], ms: number): Answer[] =>
   answers.filter(({ from, to }) => from.getTime() <= ms && ms < to.getTime());
 
-/** Whether most of the same times in the earlier weeks had records or, in a pipeline's first week, most earlier days. */
+/**
+ * Whether most of the same times in the earlier weeks had records. In a pipeline's first week any earlier day counts,
+ * because the others may be empty through the same outage.
+ */
 const usuallyHasRecords = (answers: readonly Answer[], ms: number): boolean => {
   const earlier = (count: number, days: number): Answer[][] =>
     Array.from({ length: count }, (_, at) => answersAt(answers, ms - (at + 1) * days * dayMs)).filter(
@@ -48,9 +51,8 @@ const usuallyHasRecords = (answers: readonly Answer[], ms: number): boolean => {
     );
 
   const weeks = earlier(comparedWeeks, 7);
-  const compared = weeks.length > 0 ? weeks : earlier(6, 1);
-  const filled = compared.filter((found) => found.some(({ hasRecords }) => hasRecords));
-  return filled.length > 0 && 2 * filled.length >= compared.length;
+  const isFilled = (found: readonly Answer[]): boolean => found.some(({ hasRecords }) => hasRecords);
+  return weeks.length > 0 ? 2 * weeks.filter(isFilled).length >= weeks.length : earlier(6, 1).some(isFilled);
 };
 
 /** Returns the unusually empty windows to request again, along with the new one that begins at `next`. */

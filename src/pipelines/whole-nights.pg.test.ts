@@ -116,6 +116,17 @@ it('an empty day is requested on three more nights, unless such a day is usually
   expect([11, 12, 13, 14].map(count)).toEqual([4, 1, 1, 1]);
 });
 
+it("an outage in a pipeline's first week does not make its own days seem usually empty", async () => {
+  const pipeline = shop.pipeline('outage');
+  for (let day = 0; day <= 4; day++) {
+    shop.sell(day, 1);
+    shop.isBlank = day >= 1 && day <= 3;
+    await night(pipeline, day);
+  }
+
+  expect(await totals(pipeline)).toEqual(sold());
+});
+
 it('a stored request that named one date for several days is outdated, until the backfill', async () => {
   const pipeline = shop.pipeline('wide');
   for (let day = 0; day < 3; day++) shop.sell(day, 2);
