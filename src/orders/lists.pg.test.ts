@@ -83,6 +83,10 @@ describe('the list of orders', () => {
     expect(cancelled[0]).toBe(orderKey);
     expect(keysOf(await list('state=signed,cancelled'))).toEqual(cancelled);
     expect(keysOf(await list('state=deciding&state=cancelled&limit=200'))).toEqual(all);
+    expect(await desk.call('POST', '/v1/orders/search', { body: { state: [] } })).toMatchObject({
+      status: 200,
+      body: { items: [] },
+    });
     expect(await desk.call('GET', '/v1/orders?state=signed,open')).toMatchObject({
       status: 422,
       text: expect.stringContaining('awaiting_signatures'),

@@ -55,7 +55,7 @@ export const stateConditions = (filter: StateFilter, add: (value: unknown) => st
   const states = [state ?? []].flat().map((name) => shows('state', name, candidatesByState[name]));
 
   return [
-    state && `(${states.join(' OR ')})`,
+    state && `(${states.join(' OR ') || 'false'})`,
     status && `status_envelope = ${add(toStatusEnvelope(status))}`,
     signingState && shows('signing_state', signingState, candidatesByState[signingState]),
     waiting && `wait_reason IS NOT NULL AND wait_reason = ${add(waiting)}`,
