@@ -78,7 +78,7 @@ export const companyTests = (): void => {
     await page.getByLabel('Depois dessa data').selectOption('Segue no cargo');
     await step('Cláusulas');
     await addClause({ does: 'Diz quem assina', who: [{ diretor: '1' }] });
-    await page.getByRole('row', { name: /Otávio Lins, isoladamente/ }).waitFor();
+    await page.getByRole('row', { name: /^Regra geral.*Otávio Lins, isoladamente/ }).waitFor();
     await addFreeText('Empréstimos dependem dos sócios.');
     await finishClauses();
     await page.getByText('manda as ordens para revisão, mesmo as que').waitFor();

@@ -147,7 +147,9 @@ const conversionTests = (): void => {
 
     await go(path);
     await tab('Por ato e valor');
-    await page.getByRole('row', { name: /Até R\$\s500\.000,00.*Alice Prado, isoladamente/ }).waitFor();
+    await page
+      .getByRole('row', { name: /^Regra geral Até R\$\s500\.000,00.*Alice Prado, isoladamente/ })
+      .waitFor();
     expect([await pastCeiling(path, -2), await pastCeiling(path, -9)]).toEqual([500_000_00, 10_000_00]);
   });
 
@@ -163,7 +165,7 @@ const conversionTests = (): void => {
 
     const address = `/v1/mandates/companies/${path.slice(-14)}/conversion`;
     const conversion = await page.evaluate(async (url) => (await fetch(url)).json(), address);
-    expect(conversion).toMatchObject({ isNeeded: true, openReadings: [] });
+    expect(conversion).toMatchObject({ isNeeded: true, openReadings: [{ code: 'acts_unnamed' }] });
   });
 };
 
