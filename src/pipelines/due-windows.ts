@@ -67,8 +67,12 @@ export const dueWindows = async (db: Db, pipeline: Pipeline, options: DueOptions
     const missing = await missingWindows(db, pipeline, name, options.now);
     due.push(...[...known, ...missing].sort(byStart));
 
-    const next = missing.find(({ reason }) => reason === 'due')?.from;
-    const empty = next ? await emptyWindows(db, pipeline, name, { next, now: options.now }) : [];
+    // The failure of a night's window may also have kept its empty ones from being requested.
+    const fresh = missing.find(({ reason }) => reason === 'due');
+    const next = (fresh ?? known.findLast(({ reason }) => reason === 'retry'))?.from;
+    const empty = next
+      ? await emptyWindows(db, pipeline, name, { next, now: options.now, isRetry: !fresh })
+      : [];
     due.push(...empty.map((window): DueWindow => ({ ...window, cadence: name, reason: 'again' })));
 
     const readsPresent = name === 'full' || returnsChanges(pipeline);

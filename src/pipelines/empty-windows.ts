@@ -16,8 +16,8 @@ const maxRepeats = 3;
 /** The nights need not be consecutive, so a window is repeated for this long. */
 const repeatDays = 7;
 const comparedWeeks = 4;
-/** An hour's window is repeated once a day, not with every hourly run. */
-const hourlyPauseMs = 20 * hourMs;
+/** A window is repeated once a day, not with every hourly run or every retry. */
+const pauseMs = 20 * hourMs;
 
 type Answer = Window & { readonly setId: string; readonly at: Date; readonly hasRecords: boolean };
 
@@ -55,12 +55,12 @@ const usuallyHasRecords = (answers: readonly Answer[], ms: number): boolean => {
   return weeks.length > 0 ? 2 * weeks.filter(isFilled).length >= weeks.length : earlier(6, 1).some(isFilled);
 };
 
-/** Returns the unusually empty windows to request again, along with the new one that begins at `next`. */
+/** Returns the unusually empty windows to request again, along with the new or retried one that begins at `next`. */
 export const emptyWindows = async (
   db: Db,
   pipeline: Pipeline,
   name: CadenceName,
-  { next, now }: { readonly next: Date; readonly now: Date },
+  { next, now, isRetry }: { readonly next: Date; readonly now: Date; readonly isRetry: boolean },
 ): Promise<Window[]> => {
   const cadence = rangedCadence(pipeline, name);
   if (!cadence || cadence.every === 'minute') return [];
@@ -80,8 +80,8 @@ export const emptyWindows = async (
     const requests = new Set(own.map(({ setId }) => setId)).size;
     if (requests === 0 || requests > maxRepeats || own.some(({ hasRecords }) => hasRecords)) return false;
 
-    const isResting =
-      cadence.every === 'hour' && own.some(({ at }) => now.getTime() - at.getTime() < hourlyPauseMs);
+    const isFrequent = cadence.every === 'hour' || isRetry;
+    const isResting = isFrequent && own.some(({ at }) => now.getTime() - at.getTime() < pauseMs);
     return !isResting && usuallyHasRecords(answers, middle);
   });
 };

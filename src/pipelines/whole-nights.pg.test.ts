@@ -127,6 +127,18 @@ it("an outage in a pipeline's first week does not make its own days seem usually
   expect(await totals(pipeline)).toEqual(sold());
 });
 
+it('the retry of a failed night also requests the empty days', async () => {
+  const pipeline = shop.pipeline('retried');
+  for (const day of [0, 1, 2]) shop.sell(day, 2);
+  await night(pipeline, 0);
+  shop.isBlank = true;
+  await night(pipeline, 1);
+
+  Object.assign(shop, { isBlank: false, totalField: 'amount' });
+  expect(await night(pipeline, 2)).not.toBe('');
+  expect([await night(renamedTotal(pipeline), 2), await totals(pipeline)]).toEqual(['', sold()]);
+});
+
 it('a stored request that named one date for several days is outdated, until the backfill', async () => {
   const pipeline = shop.pipeline('wide');
   for (let day = 0; day < 3; day++) shop.sell(day, 2);
