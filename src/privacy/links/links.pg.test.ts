@@ -305,7 +305,11 @@ it(
     await bank.lastro('hold', zilda, '--release');
 
     await bank.load('core.clientes', ['cod_cliente,cpf,nome', `770077,${regina},Regina`]);
-    await bank.load('core.contratos', ['contrato,cod_cliente', 'N1,770077', 'N2,880088']);
+    await bank.load('core.contratos', [
+      'contrato,cod_cliente,valor,fim',
+      'N1,770077,1,2001-01-01',
+      'N2,880088,2,2001-01-01',
+    ]);
     await bank.erase(zilda);
     expect(await bank.lines('SELECT contrato FROM core.contratos')).toEqual(['N1', 'R1']);
   },
