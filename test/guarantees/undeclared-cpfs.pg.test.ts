@@ -198,6 +198,10 @@ it('a stored column that nobody declared is masked for readers, and fails `docto
 
   expect(await read('FROM a.antiga')).toMatch(/^\*{3}.*,,SP$/);
   expect(await read('FROM a.ufs')).toBe('SP');
+
+  const computed = 'SELECT upper(nome) AS titular, length(nome) AS letras FROM a.antiga';
+  await succeed('sql', computed, '--into', 'a.titulares', ...open);
+  expect(await read('FROM a.titulares')).toBe(',7');
   expect(await doctor()).toMatchObject({ status: 'fail', found: expect.stringContaining('a.antiga.cpf') });
 
   await site.load('a.antiga', rows, '--replace', '--personal', 'cpf:delete,nome:clear');

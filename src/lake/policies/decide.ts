@@ -347,7 +347,7 @@ export const decidePolicy = (policies: Policies, table: string, known: KnownTabl
       const lifted = withDeclassifiedColumns(inheritPurposes(policy, sources), lineage, sources, reasons);
       const masked = inheritMasks(lifted.policy, lifted.lineage, sources, facts.schema);
       return inheritFilter(
-        inheritReaderMasks(masked, withoutListed(lineage, reasons), sources),
+        inheritReaderMasks(masked, withoutListed(lineage, reasons), sources, facts.schema),
         lineage,
         sources,
       );

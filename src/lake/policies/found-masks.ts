@@ -2,6 +2,7 @@
 import { kindBesideCpfs, shownAs } from '../../shared/personal-columns.ts';
 import type { PersonalColumn, TableProperties } from '../iceberg/governance.ts';
 import { type FoundColumn, rememberedMasks } from '../iceberg/remembered-masks.ts';
+import type { Schema } from '../iceberg/schema/schema.ts';
 import { type Lineage, parseOrigin } from '../lineage/lineage.ts';
 
 /** A mask that applies in readers' queries, but closes no SQL model and keeps no credit model from the column. */
@@ -60,11 +61,15 @@ export const withFoundMasks = <Policy extends Masking>(
   };
 };
 
-/** A SQL model's copy of a column keeps its reader mask, and so does a name or a contact that is computed from one. */
+/**
+ * A SQL model's copy of a column keeps its reader mask. So does any text that is computed from a name or a contact,
+ * and a name or a contact that is computed from a CPF.
+ */
 export const inheritReaderMasks = <Policy extends Masking>(
   policy: Policy,
   { columns }: Lineage,
   sources: ReadonlyMap<string, { readonly policy: Masking }>,
+  { fields }: Schema,
 ): Policy => {
   const masksOf = (origins: readonly string[]): ReaderMask[] =>
     origins.map(parseOrigin).flatMap(({ table, column }) => {
@@ -73,9 +78,13 @@ export const inheritReaderMasks = <Policy extends Masking>(
     });
 
   const inherited = columns.flatMap(({ name, copies, uses }) => {
-    const isComputed = masksOf(uses).some(({ kind }) => kind !== 'text');
-    const kind =
-      masksOf(copies)[0]?.kind ?? (isComputed ? kindBesideCpfs({ name, isText: true }) : undefined);
+    const used = masksOf(uses).map(({ kind }) => kind);
+    const type = fields.find((field) => field.name.toLowerCase() === name.toLowerCase())?.type;
+    const holdsText = type === 'string' || typeof type === 'object';
+
+    const byValue = holdsText ? used.find((kind) => kind === 'name' || kind === 'contact') : undefined;
+    const byName = used.some((kind) => kind !== 'text') ? kindBesideCpfs({ name, isText: true }) : undefined;
+    const kind = masksOf(copies)[0]?.kind ?? byName ?? byValue;
     return kind ? [[name.toLowerCase(), { kind, isInherited: true }] as const] : [];
   });
   return withReaderMasks(policy, inherited);
