@@ -145,7 +145,8 @@ export const previewLoad = (deps: LoadDeps, request: LoadRequest): Promise<LoadS
         if (parts.length === 1) await noteUndeclared(work, part.rows, present);
       }
 
-      await checkCompleteness(work, selection, reading, delivered);
+      const checkKeys = await checkCompleteness(work, selection, reading, delivered);
+      await checkKeys();
       if (schema.key.length > 0) await winningKeys(work, { ...selection, parts }, schema.key);
       if (reading.oldRows?.counts.some((count) => count > 0)) {
         // Imported only here, to keep the start of an ordinary load short.

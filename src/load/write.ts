@@ -134,7 +134,7 @@ const stage = async (
 
   const prepared = await prepareTable(deps, request.table, target, schema);
   const results = await writeFiles(work, reading, planOf(work, prepared, reading).table);
-  await checkCompleteness(work, selection, reading, results);
+  const checkKeys = await checkCompleteness(work, selection, reading, results);
   const files = results.map(({ file }) => file);
   const summary = summaryOf(work, selection, reading, files);
   const [parts, data] = [results.map(({ part }) => part), results.flatMap((one) => one.data)];
@@ -152,6 +152,7 @@ const stage = async (
     data,
     replaced,
     unchanged: selection.unchanged,
+    checkKeys,
   });
   work.step(`committing ${request.table}`);
 

@@ -6,6 +6,7 @@ import { counted, plainCount } from '../../shared/wording/counted.ts';
 import type { Reading, Selection } from '../reading.ts';
 import type { FileSummary } from '../summary.ts';
 import type { Work } from '../work.ts';
+import type { KeyCheck } from '../writing/upsert.ts';
 import { checkDateOrders } from './date-orders.ts';
 import { checkDeliveries, type Delivered } from './deliveries.ts';
 import { checkLostColumns } from './lost-columns.ts';
@@ -48,6 +49,7 @@ const checkHiddenRows = ({ part, file }: Delivered): void => {
 
 /**
  * Looks for evidence that rows or values are missing from what a load has read.
+ * @returns the rest of the check, which a keyed load must run before it commits
  * @throws BrokenDeliveryError if some files are held back, so that the others can load
  * @throws ExpectedError if the whole load stops
  */
@@ -56,7 +58,7 @@ export const checkCompleteness = async (
   selection: Selection,
   reading: Reading,
   delivered: readonly Delivered[],
-): Promise<void> => {
+): Promise<KeyCheck> => {
   const files = delivered.map(({ file }) => file);
 
   delivered.forEach(checkHiddenRows);
@@ -64,6 +66,7 @@ export const checkCompleteness = async (
   checkRejects(work, files);
   checkTotals(work.request, files);
   checkGroupTotals(work.request, files);
-  await checkLostColumns(work, reading, delivered);
+  const checkKeys = await checkLostColumns(work, reading, delivered);
   await checkDateOrders(work, selection, delivered);
+  return checkKeys;
 };

@@ -10,7 +10,16 @@ import type { Work } from '../work.ts';
 import { numbered } from '../writing/batches.ts';
 import type { Part } from '../writing/relations.ts';
 import { countTargetRows } from '../writing/target.ts';
+import type { KeyCheck } from '../writing/upsert.ts';
 import type { Delivered } from './deliveries.ts';
+
+/** A file that lacks an expected column, and the files before it. */
+type PartialFile = {
+  readonly name: string;
+  readonly column: string;
+  readonly part: Part;
+  readonly others: readonly Part[];
+};
 
 const hasRow = async ({ session }: Work, rows: string): Promise<boolean> =>
   (await allRows(session.connection, `SELECT 1 FROM ${rows} LIMIT 1`)).length > 0;
@@ -27,7 +36,12 @@ const hasStoredNulls = async ({ deps, request, target, session }: Work, column: 
 };
 
 /** Whether an upserted file has a key that neither the table nor one of the `others` has. */
-const addsKeys = async (work: Work, key: readonly string[], part: Part, others: readonly Part[]) => {
+const addsKeys = async (
+  work: Work,
+  key: readonly string[],
+  { part, others }: PartialFile,
+  added: string | undefined,
+): Promise<boolean> => {
   const { deps, request, target, session } = work;
   // The keys are compared as text, because the load may change their type.
   const asText = (rows: string | undefined): string =>
@@ -36,6 +50,7 @@ const addsKeys = async (work: Work, key: readonly string[], part: Part, others: 
 
   const storedKey = target.columns.filter(({ name }) => key.includes(name));
   if (request.replace || storedKey.length < key.length) return hasRow(work, own);
+  if (added) return hasRow(work, `(FROM ${own} INTERSECT ${asText(added)})`);
 
   const casts = storedKey.map(
     ({ name, type }) => `TRY_CAST(${quoteName(name)} AS ${duckType(type)}) AS ${quoteName(name)}`,
@@ -66,33 +81,45 @@ const isExpected = async (
   return true;
 };
 
-/** @throws ExpectedError */
+const lostColumnError = ({ name, column }: PartialFile): ExpectedError =>
+  new ExpectedError(
+    `${name} lacks the column ${column}, which every earlier row has, so nothing was loaded. Get the file again or, to load its rows without ${column}, pass --evolve`,
+    1,
+  );
+
+/**
+ * An upserted file without new keys may lack any column, since each of its rows keeps its value. The returned check
+ * decides that, so that it can use the upsert's own search of the table.
+ * @throws ExpectedError
+ */
 export const checkLostColumns = async (
   work: Work,
   reading: Reading,
   delivered: readonly Delivered[],
-): Promise<void> => {
-  if (work.request.evolve) return;
-
-  const withRows = delivered.filter(({ file }) => file.rows > 0);
+): Promise<KeyCheck> => {
+  const withRows = work.request.evolve ? [] : delivered.filter(({ file }) => file.rows > 0);
   const inFiles = reading.schema.columns.filter(({ name }) => !columnIn(reading.recipe, name)?.from);
-
   const { key } = reading.schema;
-  // An upserted file without new keys may lack any column, since each of its rows keeps its value.
-  const onlyUpdates = new Set<Delivered>();
+  const partials = new Map<Delivered, PartialFile>();
 
-  for (const { name } of inFiles) {
-    const at = withRows.findIndex(({ part }) => !part.names.includes(name));
+  for (const { name: column } of inFiles) {
+    const at = withRows.findIndex(({ part }) => !part.names.includes(column));
     const [lacking, earlier] = [withRows[at], withRows.slice(0, at)];
-    if (!lacking || onlyUpdates.has(lacking) || !(await isExpected(work, name, lacking, earlier))) continue;
+    if (!lacking || partials.has(lacking) || !(await isExpected(work, column, lacking, earlier))) continue;
 
     const others = earlier.map(({ part }) => part);
-    if (key.length === 0 || (await addsKeys(work, key, lacking.part, others))) {
-      throw new ExpectedError(
-        `${lacking.file.name} lacks the column ${name}, which every earlier row has, so nothing was loaded. Get the file again or, to load its rows without ${name}, pass --evolve`,
-        1,
-      );
+    const partial = { name: lacking.file.name, column, part: lacking.part, others };
+    if (key.length === 0) {
+      throw lostColumnError(partial);
     }
-    onlyUpdates.add(lacking);
+    partials.set(lacking, partial);
   }
+
+  return async (added) => {
+    for (const partial of partials.values()) {
+      if (await addsKeys(work, key, partial, added)) {
+        throw lostColumnError(partial);
+      }
+    }
+  };
 };

@@ -21,9 +21,10 @@ import type { Work } from '../work.ts';
 import type { Part } from './relations.ts';
 import { retypedRows, retypeSummary, type SchemaPlan } from './retype.ts';
 import { isStoredSql, type StoredRows } from './stored-rows.ts';
-import { upsertChange } from './upsert.ts';
+import { type KeyCheck, upsertChange } from './upsert.ts';
 
 export type LoadedRows = {
+  readonly checkKeys: KeyCheck;
   readonly schema: Schema;
   readonly parts: readonly Part[];
   /** The data files already written, if the load has no key. */
@@ -111,7 +112,7 @@ export const tableChanges = async (
   work: Work,
   basis: Table,
   plan: SchemaPlan,
-  { schema, parts, data, replaced, unchanged }: LoadedRows,
+  { schema, parts, data, replaced, unchanged, checkKeys }: LoadedRows,
 ): Promise<TableChanges> => {
   const { deps, request, session, runId } = work;
   const { table, changes: columns, retyped } = plan;
@@ -133,6 +134,7 @@ export const tableChanges = async (
       parts,
       rewritten,
       unchanged,
+      checkKeys,
     });
     return {
       changes: [{ ...change, schema: columns }],

@@ -11,7 +11,11 @@ import { duplicateKeysReplacedNotice } from './notices.ts';
 import type { Numbered, Part } from './relations.ts';
 import { refuseRemovedLines } from './removed-lines.ts';
 
+/** Judges a load by `added`, a relation of the keys that the table lacks. Without it, it searches the table itself. */
+export type KeyCheck = (added?: string) => Promise<void>;
+
 export type KeyedLoad = {
+  readonly checkKeys: KeyCheck;
   readonly schema: Schema;
   readonly parts: readonly Part[];
   readonly replace: boolean;
@@ -139,12 +143,14 @@ export const upsertChange = async (
     );
   };
   if (replace) {
+    await load.checkKeys();
     step(`writing ${request.table}`, 'statement');
     const data = await streamDataFiles(deps, table, await completed([]));
     return { change: { table, replace: 'all', with: data }, rows, updated: 0 };
   }
   await using upsert = rewritten ? undefined : await openUpsert(deps, table, { key, keys, columns: kept });
   const matched = upsert?.matched ?? `(FROM ${rewritten} o SEMI JOIN ${keys} USING (${keyList}))`;
+  await load.checkKeys(`(FROM ${keys} ANTI JOIN ${matched} USING (${keyList}))`);
   const stored = `(SELECT DISTINCT ON (${keyList}) *, -1 AS ${fileNumberColumn} FROM ${matched})`;
   const add = await completed([{ rows: stored, names }]);
   const updated = await count(`(SELECT DISTINCT ${keyList} FROM ${matched})`);
