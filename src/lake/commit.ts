@@ -63,6 +63,8 @@ export type Change = Pick<CommitOptions, 'forgetBounds' | 'summary'> & {
    * Iceberg table properties to set in the same commit, because their values describe the rows being written.
    */
   readonly properties?: Readonly<Record<string, string>> | undefined;
+  /** True if the added files only hold rows that the table has, so that they need no search for personal data. */
+  readonly hasOnlyStoredRows?: boolean;
 } & (
     | { readonly table: Table | string; readonly append: readonly DataFile[] }
     | {
@@ -182,7 +184,7 @@ const masksOf = async (
     const [first] = own;
     const write = {
       schema: own.flatMap(({ schema = [] }) => schema),
-      files: own.flatMap(addedFiles),
+      files: own.filter(({ hasOnlyStoredRows }) => !hasOnlyStoredRows).flatMap(addedFiles),
       properties: Object.assign({}, ...own.map(({ properties }) => properties)),
     };
     if (first) masks.set(first, await planMasks(deps, { table: first.table, ...write }));

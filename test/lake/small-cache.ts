@@ -73,8 +73,8 @@ export type SmallCacheSite = Awaited<ReturnType<typeof openSmallCacheSite>>;
  * @param readCost the most that reading a narrow column may download, as a multiple of the table's size
  */
 export const expectLoadsToWork = async (t: SmallCacheSite, readCost: number): Promise<void> => {
-  const load = async (csv: string, ...flags: string[]) => {
-    const path = relative('.', await t.file('mov.csv', csv));
+  const load = async (name: string, csv: string, ...flags: string[]) => {
+    const path = relative('.', await t.file(name, csv));
     return t.measure(() => t.lastro<LoadSummary>('load', path, '--table', 'banco.mov', ...flags));
   };
   const checksum = 'sum(hash(n, dia, cpf, nota))::VARCHAR';
@@ -82,13 +82,19 @@ export const expectLoadsToWork = async (t: SmallCacheSite, readCost: number): Pr
   const [before, after] = [await t.total('banco.mov', checksum), await t.total('banco.mov', updated)];
 
   const corrections = Array.from({ length: 30 }, (_, day) => `${day * 121},nova\n`);
-  const upsert = await load(`n,nota\n${corrections.join('')}`, '--key', 'n');
+  const upsert = await load('correcoes.csv', `n,nota\n${corrections.join('')}`, '--key', 'n');
   expect(upsert.result.updated).toBe(30);
-  // An upsert also rewrites 2 MB of small files.
-  expect(upsert.passes).toBeLessThan(readCost + 0.5);
+  // An upsert also rewrites 2 MB of small files, and its commit searches the new ones for personal data.
+  expect(upsert.passes).toBeLessThan(readCost + 0.8);
   expect(await t.total('banco.mov', checksum)).toBe(after);
 
-  const append = await load('n,nota\n7,repetida\n9000,outra\n', '--append', '--force', '--evolve');
+  const append = await load(
+    'novas.csv',
+    'n,nota\n7,repetida\n9000,outra\n',
+    '--append',
+    '--force',
+    '--evolve',
+  );
   expect(append.passes).toBeLessThan(0.3);
 
   const rollback = await t.measure(() => t.lastro('load', 'rollback', String(append.result.runId)));
