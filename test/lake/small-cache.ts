@@ -137,9 +137,10 @@ export const expectRewritesToWork = async (t: SmallCacheSite): Promise<void> => 
 
   await expectCompactionToWork(t);
 
-  expect(JSON.stringify(await t.lastro('report', 'subject', erased, '--purpose', 'LGPD-1'))).toContain(
-    'banco.mov',
-  );
+  expect(await t.site.attempt('report', 'subject', erased, '--purpose', 'LGPD-1', '--json')).toMatchObject({
+    stdout: expect.stringContaining('banco.mov'),
+    stderr: expect.stringContaining('banco.mov: the answer lacks the values of 200 rows'),
+  });
   const erasure = await t.measure(() => t.site.attempt('erase', erased, '--reference', 'LGPD-2'));
   expect(erasure.passes).toBeLessThan(6);
   expect(await t.total('banco.mov')).toBe(2400);
