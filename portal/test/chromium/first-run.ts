@@ -129,7 +129,8 @@ const downloadStatement = async (): Promise<void> => {
   for (const part of [date(lastMonth), 'Paulo Bittencourt']) expect(text).toContain(part);
 };
 
-const recordSignatures = async (): Promise<void> => {
+const recordSignatures = async (order: string): Promise<void> => {
+  await as('Renata Prado', order);
   await button('Registrar assinaturas').click();
   await button('Registrar').click();
   await page.getByText('Corrija 3 pontos').waitFor();
@@ -144,12 +145,21 @@ const recordSignatures = async (): Promise<void> => {
   expect(await inaccessible()).toEqual([]);
 };
 
+/** Takes a new installation from empty to a signed order and a statement of powers, using only the portal. */
 export const firstRunTests = (): void => {
-  it('takes a new installation from empty to a signed order and a statement of powers, using only the portal', async () => {
-    await createArea();
-    await enterCompany();
-    await revokePowerOfAttorney(await placeAndReviewOrder());
-    await recordSignatures();
-    await downloadStatement();
-  }, 240_000);
+  let order: string;
+
+  it('stores the first area once a second person approves it', createArea);
+
+  it('stores the first company with its people, clauses and documents', enterCompany);
+
+  it('sends the first order to review, and then awaits its signer', async () => {
+    order = await placeAndReviewOrder();
+  });
+
+  it('asks for other signers when the awaited attorney is revoked', () => revokePowerOfAttorney(order));
+
+  it('records signatures on paper, which complete the quorum', () => recordSignatures(order));
+
+  it("lists the revoked attorney in last month's statement of powers", downloadStatement);
 };
