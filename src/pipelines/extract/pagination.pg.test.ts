@@ -101,8 +101,10 @@ describe('a server that caps pages at 100 records', () => {
   });
 
   it('a repeated first page with a usual page size fails, unless the response or the definition says that it is all', async () => {
-    api = () => jsonResponse({ data: ids(20) });
-    expect(await run(make(pages))).toMatchObject(failure('the API may ignore the page parameter'));
+    for (const size of [15, 20]) {
+      api = () => jsonResponse({ data: ids(size) });
+      expect(await run(make(pages))).toMatchObject(failure('the API may ignore the page parameter'));
+    }
 
     const declared = { ...pages, pagination: { ...pages.pagination, ignoreCounts: true } };
     expect(await run(make(declared))).toMatchObject({ report: { added: 20 } });

@@ -48,8 +48,8 @@ const isSumOf = (records: readonly unknown[], total: number): boolean => {
   );
 };
 
-/** Whether a number of records could be the size of an API's default page. */
-const isRoundCount = (count: number): boolean => count % 10 === 0 || count % 25 === 0;
+/** Whether a number of records could be the size of an API's default page. Laravel's has 15. */
+const isRoundCount = (count: number): boolean => count % 10 === 0 || count % 25 === 0 || count === 15;
 
 /**
  * A plain `total` may be an amount. It counts records if it stands beside a page size that the only page has filled.
