@@ -63,8 +63,8 @@ export type Change = Pick<CommitOptions, 'forgetBounds' | 'summary'> & {
    * Iceberg table properties to set in the same commit, because their values describe the rows being written.
    */
   readonly properties?: Readonly<Record<string, string>> | undefined;
-  /** True if the added files only hold rows that the table has, so that they need no search for personal data. */
-  readonly hasOnlyStoredRows?: boolean;
+  /** Those of the added files that only hold rows which the table has. They need no search for personal data. */
+  readonly copies?: readonly DataFile[];
 } & (
     | { readonly table: Table | string; readonly append: readonly DataFile[] }
     | {
@@ -173,6 +173,11 @@ const addedFiles = (change: Change): readonly DataFile[] => {
   return 'with' in change ? change.with : [];
 };
 
+const filesWithNewRows = (change: Change): DataFile[] => {
+  const copies = new Set(change.copies);
+  return addedFiles(change).filter((file) => !copies.has(file));
+};
+
 /** Returns the masks that each table needs for its changes, under the first of them. */
 const masksOf = async (
   deps: ExamineDeps,
@@ -184,7 +189,7 @@ const masksOf = async (
     const [first] = own;
     const write = {
       schema: own.flatMap(({ schema = [] }) => schema),
-      files: own.filter(({ hasOnlyStoredRows }) => !hasOnlyStoredRows).flatMap(addedFiles),
+      files: own.flatMap(filesWithNewRows),
       properties: Object.assign({}, ...own.map(({ properties }) => properties)),
     };
     if (first) masks.set(first, await planMasks(deps, { table: first.table, ...write }));

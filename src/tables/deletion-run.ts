@@ -64,12 +64,7 @@ const stageAndCommit = async (
     const { rows, ...files } = await stageRemoval(deps, plan, condition.sql, signal, condition.timeZone);
     counts[formatTableName(table.name) === deletion.table ? 'rows' : 'quarantined'] = rows;
     if (files.replace.length > 0)
-      changes.push({
-        table,
-        ...files,
-        hasOnlyStoredRows: true,
-        summary: { [removedRowsProperty]: String(rows) },
-      });
+      changes.push({ table, ...files, summary: { [removedRowsProperty]: String(rows) } });
   }
 
   signal.throwIfAborted();

@@ -231,3 +231,16 @@ it('only `clear` lifts a mask: not a missing policy file, a restore, or dropping
   await site.load('a.saude', rows, '--replace', '--personal', 'renda:clear,doenca:clear');
   expect(await read('FROM a.saude')).toBe('1,5000.00,asma');
 });
+
+it('CPFs are found in the rows that replace some of a data file', async () => {
+  const loadDay = (day: number, ...lines: string[]) =>
+    site.load('a.dias', ['titular', ...lines], ...open, '--constant', `dia=${day}`, '--replace-by', 'dia');
+  await loadDay(1, 'a confirmar');
+  await loadDay(2, 'em análise');
+  await succeed('table', 'compact', 'a.dias');
+
+  await loadDay(2, ...cpfs.map(dotted));
+
+  expect(await read('SELECT count(*) FROM a.dias')).toBe(String(1 + cpfs.length));
+  expect(await read('FROM a.dias')).not.toMatch(secrets);
+});

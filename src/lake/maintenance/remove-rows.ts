@@ -41,6 +41,8 @@ export type RowRemoval = {
   readonly rows: number;
   readonly replace: readonly LiveFile[];
   readonly with: readonly DataFile[];
+  /** The files of `with` again, so that a commit can tell them from those that a caller adds. */
+  readonly copies: readonly DataFile[];
 };
 
 /**
@@ -82,7 +84,7 @@ export const stageRemoval = async (
     }
     written.push(...(await streamDataFiles(deps, plan.table, rows)));
   }
-  return { rows: rowsBefore - rowsIn(written), replace, with: written };
+  return { rows: rowsBefore - rowsIn(written), replace, with: written, copies: written };
 };
 
 export type TextRow = Readonly<Record<string, string | null>>;
