@@ -127,8 +127,10 @@ const applications: Workload = {
   prepare: async (site, size) => {
     const { desk, duckdb, lastro, path } = site;
     const variables = series(60, (at) => `(hash(i, ${at}) % 1000)::INT AS v${at}`);
+    // About 11% default. The signal is strong enough to be confirmed among the 1,000 applications of the smallest run.
+    const risk = '0.6 * pow((v0 + v1) / 2000, 3)';
     await duckdb(
-      `COPY (SELECT *, (hash(proposta_id) % 9000 < v0 + v1)::INT AS mau FROM (
+      `COPY (SELECT *, (hash(proposta_id) % 10000 < 10000 * ${risk})::INT AS mau FROM (
          SELECT 'p' || i AS proposta_id, ${variables} FROM range(${size}) t(i))) TO '${path('propostas.parquet')}'`,
     );
     await lastro(/Loaded/, 'load', path('propostas.parquet'), '--table', 'c.propostas');

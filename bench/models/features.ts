@@ -32,7 +32,8 @@ const tables = {
   clientes: `SELECT i AS id, ${cpf} AS cpf, current_date - 100 AS dia,
     hash(i, 9) % 1000 < 300 - hash(i, 1) % 600 / 3 + 60 * (hash(i, 2) % 3) - hash(i, 3) % 100 AS mau FROM ${rows(1)}`,
   bureau: `SELECT ${cpf} AS cpf, current_date - (5 + 100 * n)::INT AS dia, (300 + hash(i, 1) % 600)::INT AS nota FROM ${rows(2)} ORDER BY dia, hash(i)`,
-  eventos: `SELECT ${cpf} AS cpf, now() - to_days((101 + hash(i, n) % 60)::INT) AS dia,
+  // Each customer's third event is recent, because a decision is referred if a table has stopped receiving data.
+  eventos: `SELECT ${cpf} AS cpf, now() - to_days((if(n = 2, 1, 101) + hash(i, n) % 60)::INT) AS dia,
     CASE WHEN n < hash(i, 2) % 3 THEN 'atraso' ELSE 'pago' END AS tipo FROM ${rows(3)} ORDER BY dia`,
   folha: `SELECT ${cpf} AS cpf, current_date - 110 AS dia, (1500 + 80 * (hash(i, 3) % 100))::INT AS salario FROM ${rows(1)} ORDER BY hash(i)`,
 };
