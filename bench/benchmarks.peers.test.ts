@@ -3,6 +3,7 @@ import { mkdtempDisposable } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { expect, it } from 'vitest';
+import { ownHttpfs } from '../test/services/runner/httpfs.ts';
 import { shardOf } from '../test/services/runner/shard.ts';
 import { chromiumMissing } from '../test/services/servers/chromium.ts';
 import { npmStart } from '../test/services/servers/lastro-process.ts';
@@ -16,14 +17,19 @@ const checkout = join(import.meta.dirname, '..');
 
 const tinyRuns = Object.entries(benchmarks).filter(([, args]) => args !== null);
 
-const missingParts: Record<string, () => string | undefined> = {
+const missingParts: Record<string, () => string | undefined | Promise<string | undefined>> = {
   'backup-files.ts': () => (spawnSync('rsync', ['--version']).error ? 'rsync is not installed' : undefined),
   'failover.ts': () => ownPostgresMissing,
   'portal.ts': chromiumMissing,
   'load/load-mysql.ts': mariadbMissing,
   'pipelines/database-first-read.ts': mariadbMissing,
   'portal-paper.ts': chromiumMissing,
-  's3/s3-reads.ts': () => (hasSeaweed() ? undefined : 'weed is not installed'),
+  's3/s3-reads.ts': async () => {
+    if (!hasSeaweed()) {
+      return 'weed is not installed';
+    }
+    return (await ownHttpfs()) ? undefined : 'PyPI has no httpfs for this DuckDB: set LASTRO_TEST_HTTPFS';
+  },
   'publish.ts': () => (spawnSync('psql', ['--version']).error ? 'psql is not installed' : undefined),
   'models/scorecards.ts': () => (process.env.LASTRO_TEST_DATA ? undefined : 'LASTRO_TEST_DATA is not set'),
   'migrate/migrate-pgloader.ts': () =>
@@ -53,7 +59,7 @@ const expectToRun = async (script: string, args: string[], env = {}) => {
 };
 
 it.for(shardOf(tinyRuns))('bench/%s runs', async ([script, args], { skip }) => {
-  const missing = missingParts[script]?.();
+  const missing = await missingParts[script]?.();
   skip(missing !== undefined, missing);
 
   await expectToRun(script, args.split(' ').filter(Boolean));
